@@ -160,7 +160,8 @@ public final class AdminClient {
         private final AdminHttpConnection connection;
         private final AdminHttpConnection.HttpResponse response;
 
-        private PendingResponse(AdminHttpConnection connection, AdminHttpConnection.HttpResponse response) {
+        private PendingResponse(
+                AdminHttpConnection connection, AdminHttpConnection.HttpResponse response) {
             this.connection = connection;
             this.response = response;
         }
@@ -183,11 +184,16 @@ public final class AdminClient {
     }
 
     private PendingResponse send(
-            String method, String path, List<String> headers, byte[] body, Duration responseTimeout) {
+            String method,
+            String path,
+            List<String> headers,
+            byte[] body,
+            Duration responseTimeout) {
         String head = requestHead(method, path, headers, body.length);
         AdminHttpConnection connection = acquireConnection();
         try {
-            return new PendingResponse(connection, connection.exchange(head, body, responseTimeout));
+            return new PendingResponse(
+                    connection, connection.exchange(head, body, responseTimeout));
         } catch (IOException cause) {
             connection.close();
             throw toCliException(cause);
@@ -233,7 +239,8 @@ public final class AdminClient {
         if (authorization != null) {
             if (!authorization.chars().allMatch(c -> c >= ' ' && c < 127)) {
                 throw new CliException(
-                        ExitCode.USAGE, "--token contains invalid characters (allowed: printable ASCII)");
+                        ExitCode.USAGE,
+                        "--token contains invalid characters (allowed: printable ASCII)");
             }
             appendHeader(head, "Authorization", authorization);
         }

@@ -76,7 +76,9 @@ public abstract class AdminCommand implements Callable<Integer>, CompletionSourc
             return List.copyOf(SavedServerStore.load().all().keySet());
         }
         CompletionEndpoint names = CompletionEndpoint.of(label, this);
-        return names == null || server.wouldPromptForPassword() ? List.of() : names.list(server.client(), prefix);
+        return names == null || server.wouldPromptForPassword()
+                ? List.of()
+                : names.list(server.client(), prefix);
     }
 
     /// Returns the query string that scopes name completion, such as `?vhost=orders`.
@@ -117,13 +119,15 @@ public abstract class AdminCommand implements Callable<Integer>, CompletionSourc
     private CommandLine commandLine() {
         CommandSpec injected = spec;
         if (injected == null) {
-            throw new IllegalStateException("The command was not created by picocli: no CommandSpec was injected");
+            throw new IllegalStateException(
+                    "The command was not created by picocli: no CommandSpec was injected");
         }
         return injected.commandLine();
     }
 
     /// Prints `response` as JSON with `-o json`, otherwise the table that `table` supplies.
-    protected final void show(@Nullable Object response, java.util.function.Supplier<TextTable> table) {
+    protected final void show(
+            @Nullable Object response, java.util.function.Supplier<TextTable> table) {
         if (quiet) {
             return;
         }

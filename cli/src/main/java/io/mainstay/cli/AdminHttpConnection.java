@@ -47,7 +47,8 @@ final class AdminHttpConnection {
         try {
             socket.setTcpNoDelay(true);
             socket.connect(new InetSocketAddress(host, port), (int) timeout.toMillis());
-            return new AdminHttpConnection(tls ? startTls(socket, host, port, sslContext, timeout) : socket);
+            return new AdminHttpConnection(
+                    tls ? startTls(socket, host, port, sslContext, timeout) : socket);
         } catch (IOException | RuntimeException e) {
             socket.close();
             throw e;
@@ -153,13 +154,16 @@ final class AdminHttpConnection {
         for (int i = 0; i < MAX_HEADERS; i++) {
             String line = readLine();
             if (line.isEmpty()) {
-                return new HttpResponse(status, empty ? AdminResponseBody.ofLength(this, 0) : body, keepAlive);
+                return new HttpResponse(
+                        status, empty ? AdminResponseBody.ofLength(this, 0) : body, keepAlive);
             }
             int colon = Math.max(0, line.indexOf(':'));
             String value = line.substring(colon + 1).strip();
             switch (line.substring(0, colon).toLowerCase(Locale.ROOT)) {
                 case "content-length" ->
-                        body = AdminResponseBody.ofLength(this, AdminResponseBody.parseLength(value, 10));
+                        body =
+                                AdminResponseBody.ofLength(
+                                        this, AdminResponseBody.parseLength(value, 10));
                 case "transfer-encoding" -> body = AdminResponseBody.ofChunks(this);
                 case "connection" -> keepAlive = !value.equalsIgnoreCase("close");
                 default -> {}

@@ -99,7 +99,8 @@ final class AdminResponseBody extends InputStream {
                 return length;
             }
         } catch (NumberFormatException e) {
-            throw new IOException("the response has an invalid length or status '" + digits + "'", e);
+            throw new IOException(
+                    "the response has an invalid length or status '" + digits + "'", e);
         }
         throw new IOException("the response has an invalid length or status '" + digits + "'");
     }

@@ -20,7 +20,10 @@ import java.util.concurrent.Callable;
 
 /// Runs common commands and client traffic against a temporary node, so that the JVM can record the
 /// AOT caches of the CLI and the server. Used by the build and hidden from the help.
-@Command(name = "rehearse", hidden = true, description = "Runs common commands once to train the AOT cache.")
+@Command(
+        name = "rehearse",
+        hidden = true,
+        description = "Runs common commands once to train the AOT cache.")
 final class AotTrainingRun implements Callable<Integer> {
 
     private static final String TOPIC = "rehearsal";
@@ -54,7 +57,8 @@ final class AotTrainingRun implements Callable<Integer> {
 
     @Option(
             names = "--addresses",
-            description = "The node's ready file. Also sends traffic to the listeners that it lists.")
+            description =
+                    "The node's ready file. Also sends traffic to the listeners that it lists.")
     private @Nullable Path addresses;
 
     private final PrintWriter discard = new PrintWriter(Writer.nullWriter());

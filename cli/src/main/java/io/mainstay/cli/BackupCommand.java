@@ -1,8 +1,8 @@
 package io.mainstay.cli;
 
-import io.mainstay.common.backup.BackupHeader;
 import io.mainstay.common.backup.BackupFrame;
 import io.mainstay.common.backup.BackupFrameReader;
+import io.mainstay.common.backup.BackupHeader;
 
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +51,8 @@ public final class BackupCommand extends AdminCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "FILE",
-            description = "Output file (default: named after the node and the time, in the current directory).")
+            description =
+                    "Output file (default: named after the node and the time, in the current directory).")
     private @Nullable Path file;
 
     @Option(names = "--force", description = "Overwrites an existing file.")
@@ -61,7 +62,8 @@ public final class BackupCommand extends AdminCommand {
     protected int run(AdminClient client) {
         Path chosen = file;
         if (chosen != null && Files.isDirectory(chosen)) {
-            throw new CliException(ExitCode.USAGE, chosen + " is a directory: specify a file in it");
+            throw new CliException(
+                    ExitCode.USAGE, chosen + " is a directory: specify a file in it");
         }
         rejectExisting(chosen);
         Path directory = chosen == null ? Path.of("") : chosen.toAbsolutePath().getParent();
@@ -95,7 +97,9 @@ public final class BackupCommand extends AdminCommand {
 
     private static String failureMessage(Exception failure) {
         String message = String.valueOf(failure.getMessage());
-        return failure instanceof SocketException ? "connection to the node failed: " + message : message;
+        return failure instanceof SocketException
+                ? "connection to the node failed: " + message
+                : message;
     }
 
     private void rejectExisting(@Nullable Path path) {
@@ -119,12 +123,15 @@ public final class BackupCommand extends AdminCommand {
     private Download download(InputStream response, Path to) throws IOException {
         try (FileChannel file = FileChannel.open(to, Set.of(StandardOpenOption.WRITE))) {
             OutputStream copy = Channels.newOutputStream(file);
-            InputStream buffered = new BufferedInputStream(new TeeInputStream(response, copy), BUFFER_BYTES);
-            BackupFrameReader frames = new BackupFrameReader(buffered, "the backup stream from the node");
+            InputStream buffered =
+                    new BufferedInputStream(new TeeInputStream(response, copy), BUFFER_BYTES);
+            BackupFrameReader frames =
+                    new BackupFrameReader(buffered, "the backup stream from the node");
             BackupHeader head = BackupHeader.decode(frames.next());
             long reportedPosition = 0;
             while (frames.next().type() != BackupFrame.Type.END) {
-                if (frames.position() - reportedPosition >= PROGRESS_INTERVAL_BYTES && showsProgress()) {
+                if (frames.position() - reportedPosition >= PROGRESS_INTERVAL_BYTES
+                        && showsProgress()) {
                     reportedPosition = frames.position();
                     err().printf("\r%,d MB", reportedPosition / 1_000_000);
                     err().flush();

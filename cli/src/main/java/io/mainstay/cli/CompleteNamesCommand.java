@@ -24,7 +24,8 @@ import java.util.Locale;
 @Command(
         name = "complete-names",
         hidden = true,
-        description = "Prints completion candidates for a partial command line. Used by completion scripts.",
+        description =
+                "Prints completion candidates for a partial command line. Used by completion scripts.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay complete-names 'mainstay queue show o'"})
 public final class CompleteNamesCommand implements Runnable {

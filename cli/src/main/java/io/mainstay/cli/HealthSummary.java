@@ -22,8 +22,10 @@ record HealthSummary(String state, List<Problem> problems) {
                             .map(
                                     one ->
                                             new Problem(
-                                                    TextTable.printableMessage(CliJson.member(one, "problem")),
-                                                    TextTable.printableMessage(CliJson.member(one, "advice"))))
+                                                    TextTable.printableMessage(
+                                                            CliJson.member(one, "problem")),
+                                                    TextTable.printableMessage(
+                                                            CliJson.member(one, "advice"))))
                             .toList());
         }
         boolean allLeaders =
@@ -35,8 +37,7 @@ record HealthSummary(String state, List<Problem> problems) {
                         "NOT_SERVING",
                         List.of(
                                 new Problem(
-                                        "A raft group is unavailable",
-                                        "Check the node's log.")));
+                                        "A raft group is unavailable", "Check the node's log.")));
     }
 
     boolean isHealthy() {

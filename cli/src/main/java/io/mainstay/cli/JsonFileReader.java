@@ -38,8 +38,7 @@ public final class JsonFileReader {
         } catch (JacksonException notJson) {
             throw new CliException(
                     ExitCode.USAGE,
-                    "%s is not JSON: %s (%s)"
-                            .formatted(name, hint, notJson.getOriginalMessage()),
+                    "%s is not JSON: %s (%s)".formatted(name, hint, notJson.getOriginalMessage()),
                     notJson);
         }
         throw new CliException(ExitCode.USAGE, name + " is not a JSON object: " + hint);

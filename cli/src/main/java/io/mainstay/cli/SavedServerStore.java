@@ -65,7 +65,8 @@ public final class SavedServerStore {
             if (CliJson.member(json, "servers") instanceof Map<?, ?> named) {
                 named.forEach((name, one) -> saved.servers.put("" + name, SavedServer.of(one)));
             }
-            saved.defaultName = CliJson.member(json, "default") instanceof String name ? name : null;
+            saved.defaultName =
+                    CliJson.member(json, "default") instanceof String name ? name : null;
             saved.checkFilePermissions();
         } catch (IOException | CliException unreadable) {
             if (unreadable instanceof CliException known && known.exitCode() == ExitCode.AUTH) {

@@ -73,7 +73,9 @@ public final class ServerOptions {
         return new AdminClient(
                 parseAddress(resolved.url()),
                 authorization(resolved),
-                resolved.ca() == null || resolved.ca().isBlank() ? null : CaTrustLoader.load(resolved.ca()),
+                resolved.ca() == null || resolved.ca().isBlank()
+                        ? null
+                        : CaTrustLoader.load(resolved.ca()),
                 Duration.ofSeconds(timeoutSeconds));
     }
 

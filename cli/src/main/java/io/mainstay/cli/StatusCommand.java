@@ -37,7 +37,8 @@ public final class StatusCommand extends AdminCommand {
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description = "Shows metrics and events for this period, up to one day: 90s, 30min, 3h.")
+            description =
+                    "Shows metrics and events for this period, up to one day: 90s, 30min, 3h.")
     private String since = "";
 
     /// The value that a node reports for a listener that requires no credentials.

@@ -49,13 +49,16 @@ final class StatusHistoryPrinter {
     static void print(@Nullable Object history, long durationMs, PrintWriter out) {
         DateTimeFormatter timeFormat =
                 DateTimeFormatter.ofPattern(
-                                durationMs > DAY_MS / 2 ? "MM-dd HH:mm:ss" : "HH:mm:ss", Locale.ROOT)
+                                durationMs > DAY_MS / 2 ? "MM-dd HH:mm:ss" : "HH:mm:ss",
+                                Locale.ROOT)
                         .withZone(ZoneId.systemDefault());
         metricsTable(history, timeFormat).print(out);
         out.println();
         List<?> events = CliJson.list(history, "events");
         if (events.size() > MAX_EVENTS) {
-            out.println("%d earlier events omitted; -o json shows all".formatted(events.size() - MAX_EVENTS));
+            out.println(
+                    "%d earlier events omitted; -o json shows all"
+                            .formatted(events.size() - MAX_EVENTS));
         }
         if (events.isEmpty()) {
             out.println("No events.");
@@ -63,7 +66,8 @@ final class StatusHistoryPrinter {
             for (Object event :
                     events.subList(Math.max(0, events.size() - MAX_EVENTS), events.size())) {
                 out.println(
-                        timeFormat.format(Instant.ofEpochMilli(number(CliJson.member(event, "atMs"))))
+                        timeFormat.format(
+                                        Instant.ofEpochMilli(number(CliJson.member(event, "atMs"))))
                                 + "  "
                                 + TextTable.printableMessage(CliJson.member(event, "text")));
             }
@@ -88,8 +92,10 @@ final class StatusHistoryPrinter {
             int to = Math.min(times.size(), from + samplesPerRow);
             table.row(
                     timeFormat.format(Instant.ofEpochMilli(number(times.get(from)))),
-                    QuantityFormatter.count(Math.round(mean(history, "publishedPerSecond", from, to))),
-                    QuantityFormatter.count(Math.round(mean(history, "deliveredPerSecond", from, to))),
+                    QuantityFormatter.count(
+                            Math.round(mean(history, "publishedPerSecond", from, to))),
+                    QuantityFormatter.count(
+                            Math.round(mean(history, "deliveredPerSecond", from, to))),
                     QuantityFormatter.count((long) max(history, "ready", from, to)),
                     QuantityFormatter.count((long) -max(history, "instancesUp", from, to, -1)),
                     QuantityFormatter.bytes((long) max(history, "memoryUsedBytes", from, to)),

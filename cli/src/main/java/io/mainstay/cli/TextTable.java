@@ -43,7 +43,8 @@ public final class TextTable {
     public TextTable addFlattened(String name, @Nullable Object value) {
         if (value instanceof Map<?, ?> object && !object.isEmpty()) {
             object.forEach(
-                    (inner, leaf) -> addFlattened(name.isEmpty() ? "" + inner : name + "." + inner, leaf));
+                    (inner, leaf) ->
+                            addFlattened(name.isEmpty() ? "" + inner : name + "." + inner, leaf));
             return this;
         }
         return row(name, value);
@@ -95,7 +96,9 @@ public final class TextTable {
             return;
         }
         String header =
-                formatLine(titles.stream().map(title -> title.toUpperCase(Locale.ROOT)).toList(), widths);
+                formatLine(
+                        titles.stream().map(title -> title.toUpperCase(Locale.ROOT)).toList(),
+                        widths);
         out.println(colour ? Ansi.ON.string("@|bold " + header + "|@") : header);
         rows.forEach(row -> out.println(formatLine(row, widths)));
         out.flush();
@@ -167,7 +170,9 @@ public final class TextTable {
                                 case '\n' -> safe.append("\\n");
                                 case '\r' -> safe.append("\\r");
                                 case '\t' -> safe.append("\\t");
-                                default -> safe.appendCodePoint(isPrintable(codePoint) ? codePoint : '?');
+                                default ->
+                                        safe.appendCodePoint(
+                                                isPrintable(codePoint) ? codePoint : '?');
                             }
                         });
         return safe.toString();

@@ -103,22 +103,23 @@ class AdminClientTest {
         assertThat(client.get("/4")).isEqualTo(Map.of("a", 3));
         assertThat(client.get("/5")).isEqualTo(Map.of("a", 4));
 
-        assertThat(requestHeads.poll()).startsWith("GET /api/v1/%C3%A9?c=d HTTP/1.1\r\nHost: 127.0.0.1:");
+        assertThat(requestHeads.poll())
+                .startsWith("GET /api/v1/%C3%A9?c=d HTTP/1.1\r\nHost: 127.0.0.1:");
         // The client reuses a connection until the server closes it.
         assertThat(connections).hasSize(2);
     }
 
     @Test
     void truncatedOrNonHttpResponseFails() {
-        responses.add("HTTP/1.1 200 OK\r\nContent-Length: 10\r\nConnection: close\r\n\r\n{\"a\":4}");
+        responses.add(
+                "HTTP/1.1 200 OK\r\nContent-Length: 10\r\nConnection: close\r\n\r\n{\"a\":4}");
         responses.add(
                 "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\nConnection: close\r\n\r\n7\r\n{\"a\":4}\r\n");
         responses.add("SSH-2.0-close\r\n\r\n");
 
         for (int i = 0; i < 2; i++) {
             assertThatThrownBy(() -> client().get("/"))
-                    .hasMessageContaining(
-                            " failed: the response is truncated");
+                    .hasMessageContaining(" failed: the response is truncated");
         }
         assertThatThrownBy(() -> client().get("/"))
                 .hasMessageContaining("the response is not HTTP")

@@ -220,7 +220,8 @@ class ExitCodeTest {
         out.getBuffer().setLength(0);
         response = "{\"user\":\"root\",\"label\":\"ci\",\"token\":\"t0ken\",\"revision\":8}";
         assertThat(runAgainstServer("user token add root ci")).isZero();
-        assertThat(out).hasToString("created token ci for user root\nToken, shown this once: t0ken\n");
+        assertThat(out)
+                .hasToString("created token ci for user root\nToken, shown this once: t0ken\n");
         out.getBuffer().setLength(0);
         assertThat(runAgainstServer("user token add root ci -o json")).isZero();
         assertThat(out).hasToString(response + "\n");

@@ -62,7 +62,9 @@ class MessagingCommandsTest {
                                             + new String(body, StandardCharsets.UTF_8))
                                     .strip());
                     String next = responses.poll();
-                    byte[] bytes = (next == null ? defaultResponse : next).getBytes(StandardCharsets.UTF_8);
+                    byte[] bytes =
+                            (next == null ? defaultResponse : next)
+                                    .getBytes(StandardCharsets.UTF_8);
                     exchange.sendResponseHeaders(200, bytes.length);
                     exchange.getResponseBody().write(bytes);
                     exchange.close();
@@ -248,8 +250,12 @@ class MessagingCommandsTest {
         defaultResponse =
                 "{\"items\":[{\"name\":\"orders\"},{\"name\":\"or$(rm)\"},{\"name\":\"a b\"},{\"name\":\"or\\n\"}]}";
         String here = "--server http://127.0.0.1:" + server.getAddress().getPort();
-        CommandLine program = CliErrorHandlers.install(MessagingCommands.addTo(new CommandLine(new Program())));
-        assertThat(String.join(",", CompleteNamesCommand.complete(program, line.replace("HERE", here))))
+        CommandLine program =
+                CliErrorHandlers.install(MessagingCommands.addTo(new CommandLine(new Program())));
+        assertThat(
+                        String.join(
+                                ",",
+                                CompleteNamesCommand.complete(program, line.replace("HERE", here))))
                 .isEqualTo(names);
         assertThat(requests).isEqualTo(path.isEmpty() ? List.of() : List.of("GET " + path));
     }
@@ -304,7 +310,8 @@ class MessagingCommandsTest {
                         "PUT /api/v1/messaging/queues/mainstay.tail.[0-9a-f]{16}.vhost=%2F .*\"x-expires\":60000.*");
         assertThat(requests.get(2)).contains("\"source\":\"events\",\"routingKey\":\"#\"");
         assertThat(requests.get(3)).startsWith("DELETE").contains("/messages?vhost=%2F&count=1");
-        assertThat(requests.getLast()).matches("DELETE /api/v1/messaging/queues/mainstay.tail[^/]*");
+        assertThat(requests.getLast())
+                .matches("DELETE /api/v1/messaging/queues/mainstay.tail[^/]*");
     }
 
     @Test
@@ -330,7 +337,8 @@ class MessagingCommandsTest {
         assertThat(run("definitions import " + file)).isEqualTo(ExitCode.CONFLICT);
         assertThat(requests).containsExactly("POST /api/v1/messaging/definitions {\"queues\":[]}");
         assertThat(out.toString()).containsPattern("imported\\s+2").contains("a limit", "queue q");
-        defaultResponse = "{\"items\":1,\"leftOut\":[],\"refused\":[],\"closed\":[\"messaging\",\"kafka\"]}";
+        defaultResponse =
+                "{\"items\":1,\"leftOut\":[],\"refused\":[],\"closed\":[\"messaging\",\"kafka\"]}";
         assertThat(run("definitions import " + file)).isZero();
         assertThat(err.toString()).contains("authentication is required on messaging, kafka:");
         defaultResponse = "{\"users\":[]}";

@@ -81,7 +81,8 @@ class MoveReplicasCommandTest {
                 .execute(words.toArray(String[]::new));
     }
 
-    private static String cluster(boolean sourceHasReplicas, boolean targetHasReplicas, int movedGroups) {
+    private static String cluster(
+            boolean sourceHasReplicas, boolean targetHasReplicas, int movedGroups) {
         return """
         {"moving":"Four has %d of 8.","movingFrom":1,"nodes":[{"node":1,"copies":%s},{"node":4,"copies":%s}]}\
         """

@@ -31,9 +31,13 @@ class StatusCommandTest {
 
     @Test
     void healthOfAnOlderNodeIsDerivedFromItsRaftGroups() {
-        assertThat(HealthSummary.of(CliJson.parse("{\"groups\":[{\"role\":\"LEADER\"}]}")).isHealthy())
+        assertThat(
+                        HealthSummary.of(CliJson.parse("{\"groups\":[{\"role\":\"LEADER\"}]}"))
+                                .isHealthy())
                 .isTrue();
-        assertThat(HealthSummary.of(CliJson.parse("{\"groups\":[{\"role\":\"FENCED\"}]}")).isServing())
+        assertThat(
+                        HealthSummary.of(CliJson.parse("{\"groups\":[{\"role\":\"FENCED\"}]}"))
+                                .isServing())
                 .isFalse();
     }
 
@@ -57,7 +61,9 @@ class StatusCommandTest {
     void hiddenQueueStatsAreNotReportedAsZero() {
         assertThat(StatusCommand.messagingSummary(CliJson.parse("{\"registry\":{}}")))
                 .isEqualTo("queue stats require authentication, pass --user or --token");
-        assertThat(StatusCommand.messagingSummary(CliJson.parse("{\"messaging\":{\"queues\":1,\"ready\":2}}")))
+        assertThat(
+                        StatusCommand.messagingSummary(
+                                CliJson.parse("{\"messaging\":{\"queues\":1,\"ready\":2}}")))
                 .isEqualTo("1 queue with 2 messages, 0 connections");
     }
 
@@ -70,7 +76,8 @@ class StatusCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "3", "0h", "2d", "-1h", "soon", "99999999999h"})
     void invalidDurationIsRejected(String text) {
-        assertThatThrownBy(() -> StatusHistoryPrinter.parseDurationMs(text)).hasMessageContaining("allowed: 1s to 1d");
+        assertThatThrownBy(() -> StatusHistoryPrinter.parseDurationMs(text))
+                .hasMessageContaining("allowed: 1s to 1d");
     }
 
     @Test

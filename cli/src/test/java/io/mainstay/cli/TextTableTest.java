@@ -50,7 +50,8 @@ class TextTableTest {
 
     @Test
     void twoColumnTablesAreNotStacked() {
-        TextTable table = new TextTable("field", "value").row("name", "x".repeat(40)).row("ready", 1);
+        TextTable table =
+                new TextTable("field", "value").row("name", "x".repeat(40)).row("ready", 1);
         assertThat(printed(table, true, 30)).startsWith("FIELD  VALUE").contains("ready  1");
     }
 

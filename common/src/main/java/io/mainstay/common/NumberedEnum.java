@@ -16,7 +16,8 @@ public interface NumberedEnum {
     static <E extends Enum<E> & NumberedEnum> E of(Class<E> type, long number) {
         E found = find(type, number);
         if (found == null) {
-            throw new Check.InvariantViolation("no " + type.getName() + " has the number " + number);
+            throw new Check.InvariantViolation(
+                    "no " + type.getName() + " has the number " + number);
         }
         return found;
     }

@@ -40,7 +40,8 @@ class FieldsTest {
             try {
                 new FieldReader(ByteBuffer.wrap(any)).text();
             } catch (Check.InvariantViolation expected) {
-                assertThat(expected).hasMessageMatching(".*(bytes left|truncated varint|ten bytes)");
+                assertThat(expected)
+                        .hasMessageMatching(".*(bytes left|truncated varint|ten bytes)");
             }
         }
     }

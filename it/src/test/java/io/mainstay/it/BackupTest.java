@@ -11,8 +11,8 @@ import com.rabbitmq.client.MessageProperties;
 import io.mainstay.server.Main;
 import io.mainstay.server.node.ServerNode;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -10,8 +10,8 @@ import io.mainstay.client.Selector;
 import io.mainstay.client.Subscription;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.FaultProxy;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;

@@ -1,7 +1,7 @@
 package io.mainstay.it;
 
-import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.AotStartCache;
+import io.mainstay.testkit.JavaProcess;
 
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +32,8 @@ public record CliRunner(Path directory) {
     }
 
     /// A command that has been started.
-    public record RunningCommand(Process process, List<String> arguments, Path outFile, Path errFile) {
+    public record RunningCommand(
+            Process process, List<String> arguments, Path outFile, Path errFile) {
 
         String out() throws IOException {
             return Files.readString(outFile, StandardCharsets.UTF_8);
@@ -60,7 +61,8 @@ public record CliRunner(Path directory) {
     }
 
     /// @param input the file to use as standard input, or `null` for none
-    public RunningCommand start(Map<String, String> environment, @Nullable Path input, String... arguments)
+    public RunningCommand start(
+            Map<String, String> environment, @Nullable Path input, String... arguments)
             throws IOException {
         Path out = Files.createTempFile(directory, "out", ".txt");
         Path err = Files.createTempFile(directory, "err", ".txt");

@@ -3,8 +3,8 @@ package io.mainstay.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -81,7 +81,8 @@ class CommandsTest {
 
     @Test
     void controlCStopsTailSilentlyAndDeletesItsQueue() throws Exception {
-        CliRunner.RunningCommand tail = new CliRunner(directory).start(environment(), null, "tail", "amq.topic");
+        CliRunner.RunningCommand tail =
+                new CliRunner(directory).start(environment(), null, "tail", "amq.topic");
         Conditions.await(
                 "the tail's queue",
                 TIMEOUT,
@@ -103,7 +104,8 @@ class CommandsTest {
 
     @Test
     void controlCStopsWatchSilently() throws Exception {
-        CliRunner.RunningCommand watch = new CliRunner(directory).start(environment(), null, "registry", "watch");
+        CliRunner.RunningCommand watch =
+                new CliRunner(directory).start(environment(), null, "registry", "watch");
         Conditions.await(
                 "a change",
                 TIMEOUT,

@@ -6,9 +6,9 @@ import io.mainstay.client.ClientOptions;
 import io.mainstay.client.MainstayClient;
 import io.mainstay.client.Selector;
 import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
-import io.mainstay.testkit.NodeProcess;
 import io.mainstay.transactions.client.TransactionClient;
 
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -127,7 +127,8 @@ class ConsoleTest {
         String routes = node.httpUrl() + "/api/v1/gateway/routes/";
         String route =
                 "{\"uri\":\"no://op\",\"predicates\":[\"Path=/orders/{id}\"%s],\"filters\":[\"%s\"]}";
-        TestHttp.call("PUT", routes + "beta", route.formatted(",\"Header=X-Beta\"", "PrefixPath=/b"));
+        TestHttp.call(
+                "PUT", routes + "beta", route.formatted(",\"Header=X-Beta\"", "PrefixPath=/b"));
         TestHttp.call("PUT", routes + "orders", route.formatted("", "SetRequestHeader=X-Id,{id}"));
         try {
             browser.click("Routes");
@@ -374,7 +375,8 @@ class ConsoleTest {
     }
 
     private static String seenByClients() throws Exception {
-        return TestHttp.call("GET", node.eurekaUrl() + "apps/ORDERS", "", "application/json").body();
+        return TestHttp.call("GET", node.eurekaUrl() + "apps/ORDERS", "", "application/json")
+                .body();
     }
 
     @Test
@@ -538,7 +540,9 @@ class ConsoleTest {
     private static void signsInAndOut(String url) throws Exception {
         browser.awaitNoText("header button", "Sign out");
         String users = url + "/api/v1/users/";
-        assertThat(TestHttp.call("PUT", users + "root", "{\"password\":\"root password\"}").status())
+        assertThat(
+                        TestHttp.call("PUT", users + "root", "{\"password\":\"root password\"}")
+                                .status())
                 .isEqualTo(201);
 
         // The page now requires a sign-in.

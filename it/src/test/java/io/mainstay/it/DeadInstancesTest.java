@@ -3,10 +3,10 @@ package io.mainstay.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.DemoServiceProcess;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.DemoServiceProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,7 +64,8 @@ class DeadInstancesTest {
                             calls.status("INVENTORY", "dead0") == 404
                                     && alive.visibleInstances().equals(Set.of(alive.id())));
             assertThat(node.process().log())
-                    .contains("Evictions suspended because too many", "INVENTORY (9 of 10 missing)");
+                    .contains(
+                            "Evictions suspended because too many", "INVENTORY (9 of 10 missing)");
             assertThat(TestHttp.get(node.httpUrl() + "/api/v1/overview").body())
                     .contains("\"protection\":{\"state\":\"");
         }
@@ -113,7 +114,8 @@ class DeadInstancesTest {
                         .header("Content-Type", "application/json")
                         .POST(
                                 BodyPublishers.ofString(
-                                        EurekaTestClient.instance(app, id, MACHINE_LEASE_SECONDS, "")))
+                                        EurekaTestClient.instance(
+                                                app, id, MACHINE_LEASE_SECONDS, "")))
                         .build();
         return client.send(request, BodyHandlers.discarding()).statusCode();
     }

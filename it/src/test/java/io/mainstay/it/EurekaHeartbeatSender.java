@@ -19,7 +19,8 @@ final class EurekaHeartbeatSender implements AutoCloseable {
     }
 
     /// Registers an instance and sends its heartbeats until [#stop(String)].
-    void register(EurekaTestClient calls, String app, String id, int leaseSeconds) throws Exception {
+    void register(EurekaTestClient calls, String app, String id, int leaseSeconds)
+            throws Exception {
         if (calls.register(app, id, leaseSeconds) != 204) {
             throw new AssertionError(id + " was not registered");
         }

@@ -47,7 +47,8 @@ final class EurekaScriptGenerator {
         }
         return switch (dice) {
             case 0, 1, 2, 3 -> register(app, id);
-            case 4, 5 -> put("renew", path + "?status=UP&lastDirtyTimestamp=" + nextDirtyTimestamp());
+            case 4, 5 ->
+                    put("renew", path + "?status=UP&lastDirtyTimestamp=" + nextDirtyTimestamp());
             case 6 -> put("renew-plain", path);
             case 7 -> delete("cancel", path);
             case 8 -> put("status", path + "/status?value=" + pick(STATUSES));
@@ -71,9 +72,22 @@ final class EurekaScriptGenerator {
         return switch (random.nextInt(8)) {
             case 0 -> put("status", path + "/status?value=" + pick(STATUSES));
             case 1 -> delete("status-back-silent", path + "/status");
-            case 2 -> put("renew", path + "?status=UP&lastDirtyTimestamp=" + recentDirtyTimestamp());
-            case 3 -> asReplication(put("renew", path + "?status=UP&lastDirtyTimestamp=" + recentDirtyTimestamp()));
-            case 4 -> asReplication(put("renew", path + "?status=UP&lastDirtyTimestamp=" + nextDirtyTimestamp()));
+            case 2 ->
+                    put("renew", path + "?status=UP&lastDirtyTimestamp=" + recentDirtyTimestamp());
+            case 3 ->
+                    asReplication(
+                            put(
+                                    "renew",
+                                    path
+                                            + "?status=UP&lastDirtyTimestamp="
+                                            + recentDirtyTimestamp()));
+            case 4 ->
+                    asReplication(
+                            put(
+                                    "renew",
+                                    path
+                                            + "?status=UP&lastDirtyTimestamp="
+                                            + nextDirtyTimestamp()));
             case 5 -> asReplication(register(app, id));
             case 6 -> batch(app, id);
             default ->
@@ -90,7 +104,8 @@ final class EurekaScriptGenerator {
     private ScriptedCall batch(String app, String id) {
         String item = "{\"appName\":\"%s\",\"id\":\"%s\",\"status\":\"%s\",\"action\":\"%s\"";
         String stamp = ",\"lastDirtyTimestamp\":";
-        String heartbeat = item.formatted(app, id, "UP", "Heartbeat") + stamp + recentDirtyTimestamp() + "}";
+        String heartbeat =
+                item.formatted(app, id, "UP", "Heartbeat") + stamp + recentDirtyTimestamp() + "}";
         // Always use an older timestamp: the handling of a newer one is a documented deviation.
         String old = stamp + "1}";
         String update = item.formatted(app, id, pick(STATUSES), "StatusUpdate") + old;
@@ -105,7 +120,12 @@ final class EurekaScriptGenerator {
 
     private ScriptedCall register(String app, String id) {
         return new ScriptedCall(
-                "register", "POST", "apps/" + app, body(app, id, nextDirtyTimestamp()), JSON, false);
+                "register",
+                "POST",
+                "apps/" + app,
+                body(app, id, nextDirtyTimestamp()),
+                JSON,
+                false);
     }
 
     private String body(String app, String id, String dirty) {

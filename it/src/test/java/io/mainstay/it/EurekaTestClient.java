@@ -42,7 +42,8 @@ public record EurekaTestClient(String url) {
     /// Registers an instance and returns the HTTP status, which is 204 on success.
     public int register(String app, String id, int leaseSeconds)
             throws IOException, InterruptedException {
-        return TestHttp.call("POST", url + "apps/" + app, instance(app, id, leaseSeconds, "")).status();
+        return TestHttp.call("POST", url + "apps/" + app, instance(app, id, leaseSeconds, ""))
+                .status();
     }
 
     /// Registers an instance that listens on the given port.

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.it.transactions.FakeBranchService;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.transactions.client.Barrier;
 import io.mainstay.transactions.client.Tcc;
 import io.mainstay.transactions.client.TransactionClient;
@@ -111,7 +111,9 @@ class GlobalTransactionsTest {
                                 .formatted(shop.url("/confirm"))));
         post("submit", tcc.formatted(headers.formatted("late")));
         awaitStatus("late-headers", "succeeded");
-        assertThat(shop.callsOf("late-headers")).extracting(FakeBranchService.Call::header).containsOnly("late");
+        assertThat(shop.callsOf("late-headers"))
+                .extracting(FakeBranchService.Call::header)
+                .containsOnly("late");
     }
 
     @Test
@@ -133,7 +135,10 @@ class GlobalTransactionsTest {
                 "submit",
                 "{\"gid\":\"outage\",\"trans_type\":\"saga\",\"retry_interval\":86400,\"steps\":[{\"action\":\"%s\"}]}"
                         .formatted(shop.url("/outage")));
-        Conditions.await("the first call fails", TIMEOUT, () -> transactionJson("outage").contains("said 500"));
+        Conditions.await(
+                "the first call fails",
+                TIMEOUT,
+                () -> transactionJson("outage").contains("said 500"));
         shop.respond("/outage", 200);
         String reset =
                 "http://127.0.0.1:%d/api/dtmsvr/resetCronTime?timeout=".formatted(node.dtmPort());
@@ -266,7 +271,10 @@ class GlobalTransactionsTest {
                 .step(shop.url("/broken"), shop.url("/undo"), "{}")
                 .step(shop.url("/tell"), "", "{}")
                 .submit();
-        Conditions.await("a problem", TIMEOUT, () -> transactionJson("stuck").contains("responded with HTTP 500"));
+        Conditions.await(
+                "a problem",
+                TIMEOUT,
+                () -> transactionJson("stuck").contains("responded with HTTP 500"));
 
         // Neither command shows the problem while a retry is in flight.
         Conditions.await(
@@ -275,7 +283,8 @@ class GlobalTransactionsTest {
                 () ->
                         program.run(env, "transaction", "list", "--held-up")
                                 .out()
-                                .matches("(?s).*stuck +saga .*responded with HTTP 500: said 500.*"));
+                                .matches(
+                                        "(?s).*stuck +saga .*responded with HTTP 500: said 500.*"));
         Conditions.await(
                 "its pause",
                 TIMEOUT,
@@ -312,7 +321,9 @@ class GlobalTransactionsTest {
         String itself = node.httpUrl() + "/api/v1/overview";
         client.saga("itself").step(itself, "", "{}").submit();
         Conditions.await(
-                "a refusal", TIMEOUT, () -> transactionJson("itself").contains("is a port of this node"));
+                "a refusal",
+                TIMEOUT,
+                () -> transactionJson("itself").contains("is a port of this node"));
     }
 
     @Test

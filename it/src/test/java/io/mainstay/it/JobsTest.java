@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,7 +49,9 @@ class JobsTest {
                     "{\"schedule\":\"%s\",\"target\":\"%s\",\"payload\":\"{\\\"shop\\\":7}\"}";
             String jobs = node.httpUrl() + "/api/v1/jobs/";
             Instant time = Instant.now().plusSeconds(3);
-            assertThat(TestHttp.call("PUT", jobs + "opening", wish.formatted(time, target)).status())
+            assertThat(
+                            TestHttp.call("PUT", jobs + "opening", wish.formatted(time, target))
+                                    .status())
                     .isEqualTo(200);
             assertThat(TestHttp.call("PUT", jobs + "yearly", wish.formatted("0 0 1 1 *", target)))
                     .extracting(response -> response.status())
@@ -64,7 +66,10 @@ class JobsTest {
             Conditions.await(
                     "that it is over",
                     TIMEOUT,
-                    () -> TestHttp.get(node.httpUrl() + "/api/v1/jobs").body().contains("job-opening"));
+                    () ->
+                            TestHttp.get(node.httpUrl() + "/api/v1/jobs")
+                                    .body()
+                                    .contains("job-opening"));
             assertThat(heard).containsExactly("{\"shop\":7}");
             assertThat(TestHttp.call("DELETE", node.httpUrl() + "/api/v1/jobs/yearly", "").status())
                     .isEqualTo(200);

@@ -3,8 +3,8 @@ package io.mainstay.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,13 +37,16 @@ class JsClientTest {
                 awaitLogLine(log, "sees [shop-1]");
                 // This client identifies an instance by host and port.
                 String second =
-                        EurekaTestClient.instance("SHOP", "shop-2", 600, "").replace("8080", "8081");
+                        EurekaTestClient.instance("SHOP", "shop-2", 600, "")
+                                .replace("8080", "8081");
                 assertThat(TestHttp.call("POST", calls.url() + "apps/SHOP", second).status())
                         .isEqualTo(204);
                 awaitLogLine(log, "sees [shop-1 shop-2]");
                 // Heartbeats keep the 8 s lease alive.
                 Conditions.await(
-                        "twenty beats", TIMEOUT, () -> proxy.count("apps/js-shop/js-1", "PUT") >= 20);
+                        "twenty beats",
+                        TIMEOUT,
+                        () -> proxy.count("apps/js-shop/js-1", "PUT") >= 20);
                 assertThat(calls.status("JS-SHOP", "js-1")).isEqualTo(200);
                 assertThat(proxy.count("apps/js-shop", "POST")).as("registered once").isOne();
                 client.destroy();

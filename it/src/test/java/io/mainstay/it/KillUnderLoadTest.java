@@ -63,7 +63,8 @@ class KillUnderLoadTest {
     }
 
     /// Starts clients that register until the node is killed.
-    private static List<Thread> register(EurekaTestClient calls, int round, Set<String> acknowledged) {
+    private static List<Thread> register(
+            EurekaTestClient calls, int round, Set<String> acknowledged) {
         List<Thread> clients = new ArrayList<>();
         for (int client = 0; client < CLIENTS; client++) {
             String prefix = "r" + round + "-c" + client + "-";

@@ -9,8 +9,8 @@ import io.mainstay.client.lock.IdGenerator;
 import io.mainstay.client.lock.LockClient;
 import io.mainstay.client.lock.SharedCache;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -54,7 +54,8 @@ class LocksTest {
         node.close();
     }
 
-    private static TestHttp.Response call(String method, String path, String body) throws Exception {
+    private static TestHttp.Response call(String method, String path, String body)
+            throws Exception {
         return TestHttp.call(method, node.httpUrl() + "/api/v1/coordination/" + path, body);
     }
 

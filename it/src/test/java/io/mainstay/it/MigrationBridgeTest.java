@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.EurekaServerProcess;
-import io.mainstay.testkit.ReservedPorts;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -126,7 +126,9 @@ class MigrationBridgeTest {
     private void awaitHeartbeats(RecordingProxy proxy, String id, int more) {
         long from = proxy.count(id, "Heartbeat");
         Conditions.await(
-                more + " beats for " + id, TIMEOUT, () -> proxy.count(id, "Heartbeat") >= from + more);
+                more + " beats for " + id,
+                TIMEOUT,
+                () -> proxy.count(id, "Heartbeat") >= from + more);
     }
 
     @Test
@@ -142,11 +144,13 @@ class MigrationBridgeTest {
         awaitBothHave("legacy-1", "legacy-2", "moved-1", "moved-2");
 
         // An operator overrides statuses on each side, for instances of each side.
-        assertThat(put(nodeEureka, "apps/LEGACY/legacy-1/status?value=OUT_OF_SERVICE")).isEqualTo(200);
+        assertThat(put(nodeEureka, "apps/LEGACY/legacy-1/status?value=OUT_OF_SERVICE"))
+                .isEqualTo(200);
         awaitStatus("LEGACY", "legacy-1", "OUT_OF_SERVICE");
         assertThat(delete(nodeEureka, "apps/LEGACY/legacy-1/status?value=UP")).isEqualTo(200);
         awaitStatus("LEGACY", "legacy-1", "UP");
-        assertThat(put(peerEureka, "apps/MOVED/moved-1/status?value=OUT_OF_SERVICE")).isEqualTo(200);
+        assertThat(put(peerEureka, "apps/MOVED/moved-1/status?value=OUT_OF_SERVICE"))
+                .isEqualTo(200);
         awaitStatus("MOVED", "moved-1", "OUT_OF_SERVICE");
         awaitHeartbeats(toPeer, "moved-1", MANY_HEARTBEATS / 4);
         awaitStatus("MOVED", "moved-1", "OUT_OF_SERVICE");
@@ -202,7 +206,8 @@ class MigrationBridgeTest {
                 () -> nodeEureka.ids().containsAll(Set.of("moved-1", "moved-2")));
         peer = peerOn(port);
         awaitBothHave("legacy-1", "legacy-2", "moved-1", "moved-2");
-        assertThat(put(nodeEureka, "apps/MOVED/moved-2/status?value=OUT_OF_SERVICE")).isEqualTo(200);
+        assertThat(put(nodeEureka, "apps/MOVED/moved-2/status?value=OUT_OF_SERVICE"))
+                .isEqualTo(200);
         awaitStatus("MOVED", "moved-2", "OUT_OF_SERVICE");
     }
 }

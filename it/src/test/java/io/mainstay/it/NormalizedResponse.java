@@ -31,7 +31,8 @@ record NormalizedResponse(int status, SortedSet<String> facts) {
 
     static NormalizedResponse of(TestHttp.Response response) {
         SortedSet<String> facts = new TreeSet<>();
-        if ((response.status() == 200 || response.status() == 409) && response.body().startsWith("{")) {
+        if ((response.status() == 200 || response.status() == 409)
+                && response.body().startsWith("{")) {
             collect("", JSON.readTree(response.body()), facts);
         }
         return new NormalizedResponse(response.status(), facts);

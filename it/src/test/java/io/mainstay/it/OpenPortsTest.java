@@ -3,10 +3,10 @@ package io.mainstay.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.DemoServiceProcess;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.DemoServiceProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +37,8 @@ class OpenPortsTest {
     private static long heartbeats(NodeProcess node) throws Exception {
         Matcher heartbeats =
                 HEARTBEATS.matcher(
-                        TestHttp.get(node.httpUrl() + "/api/v1/registry/services/INVENTORY").body());
+                        TestHttp.get(node.httpUrl() + "/api/v1/registry/services/INVENTORY")
+                                .body());
         return heartbeats.find() ? Long.parseLong(heartbeats.group(1)) : -1;
     }
 

@@ -7,8 +7,8 @@ import com.sun.net.httpserver.HttpServer;
 import io.mainstay.server.Main;
 import io.mainstay.server.node.ServerNode;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.transactions.client.TransactionClient;
 
 import org.junit.jupiter.api.Test;

@@ -89,17 +89,20 @@ final class RecordingProxy implements AutoCloseable {
             exchange.getRequestHeaders()
                     .forEach(
                             (name, values) -> {
-                                if (FORWARDED_HEADERS.contains(name.toLowerCase(java.util.Locale.ROOT))) {
+                                if (FORWARDED_HEADERS.contains(
+                                        name.toLowerCase(java.util.Locale.ROOT))) {
                                     request.header(name, values.getFirst());
                                 }
                             });
             request.method(exchange.getRequestMethod(), BodyPublishers.ofByteArray(body));
-            HttpResponse<byte[]> response = client.send(request.build(), BodyHandlers.ofByteArray());
+            HttpResponse<byte[]> response =
+                    client.send(request.build(), BodyHandlers.ofByteArray());
             response.headers()
                     .firstValue("content-type")
                     .ifPresent(type -> exchange.getResponseHeaders().set("Content-Type", type));
             byte[] sent = response.body();
-            exchange.sendResponseHeaders(response.statusCode(), sent.length == 0 ? -1 : sent.length);
+            exchange.sendResponseHeaders(
+                    response.statusCode(), sent.length == 0 ? -1 : sent.length);
             if (sent.length > 0) {
                 exchange.getResponseBody().write(sent);
             }

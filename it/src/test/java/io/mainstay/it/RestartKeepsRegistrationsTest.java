@@ -2,8 +2,8 @@ package io.mainstay.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +30,9 @@ class RestartKeepsRegistrationsTest {
             }
             assertThat(calls.cancel("APP3", "i3")).isEqualTo(200);
             expected.remove("i3");
-            assertThat(TestHttp.call("PUT", url(node, "i0/status?value=OUT_OF_SERVICE"), "").status())
+            assertThat(
+                            TestHttp.call("PUT", url(node, "i0/status?value=OUT_OF_SERVICE"), "")
+                                    .status())
                     .isEqualTo(200);
             assertThat(TestHttp.call("PUT", url(node, "i4/metadata?colour=green"), "").status())
                     .isEqualTo(200);

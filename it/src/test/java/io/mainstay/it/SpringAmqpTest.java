@@ -65,14 +65,19 @@ class SpringAmqpTest {
                 SpringProgram one =
                         launch(node, "one", ExamplePaths.springAmqp(), "payment,notification");
                 SpringProgram other =
-                        launch(node, "other", ExamplePaths.springAmqpOlder(), "payment,notification")) {
+                        launch(
+                                node,
+                                "other",
+                                ExamplePaths.springAmqpOlder(),
+                                "payment,notification")) {
             one.awaitReady();
             other.awaitReady();
             List<SpringProgram> payments = List.of(one, other);
             try (SpringProgram order = launch(node, "order", ExamplePaths.springAmqp(), "order")) {
                 // An order that always fails is tried three times and then dead-lettered.
                 order.await(
-                        "its poison buried", () -> !SpringProgram.linesAfter(payments, "dead").isEmpty());
+                        "its poison buried",
+                        () -> !SpringProgram.linesAfter(payments, "dead").isEmpty());
                 assertThat(SpringProgram.linesAfter(payments, "dead"))
                         .containsExactly("order-poison rejected from payment");
                 assertThat(

@@ -60,7 +60,9 @@ class SpringKafkaTest {
                     .doesNotContain("order-poison");
             other.await(
                     "its poison buried",
-                    () -> SpringProgram.linesAfter(List.of(one, other), "dead").contains("order-poison"));
+                    () ->
+                            SpringProgram.linesAfter(List.of(one, other), "dead")
+                                    .contains("order-poison"));
         }
     }
 

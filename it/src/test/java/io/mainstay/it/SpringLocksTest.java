@@ -37,7 +37,9 @@ class SpringLocksTest {
                 SpringProgram two = launch(node, "two")) {
             List<SpringProgram> both = List.of(one, two);
             both.forEach(
-                    program -> program.await("reports", () -> program.linesAfter("wrote").size() >= 20));
+                    program ->
+                            program.await(
+                                    "reports", () -> program.linesAfter("wrote").size() >= 20));
             one.await("a leader", () -> !SpringProgram.linesAfter(both, "leads").isEmpty());
             assertThat(SpringProgram.linesAfter(both, "leads"))
                     .as(one.process().log() + two.process().log())

@@ -37,7 +37,8 @@ class SpringStreamTest {
     }
 
     @Test
-    void groupSharesMessagesPartitionsStickToOneInstanceAndFailuresAreDeadLettered() throws Exception {
+    void groupSharesMessagesPartitionsStickToOneInstanceAndFailuresAreDeadLettered()
+            throws Exception {
         try (NodeProcess node = NodeProcess.start(directory.resolve("node"));
                 SpringProgram one = launch(node, "one", ExamplePaths.springStream(), "payment", 0);
                 SpringProgram other =
@@ -45,7 +46,8 @@ class SpringStreamTest {
             one.awaitReady();
             other.awaitReady();
             List<SpringProgram> instances = List.of(one, other);
-            try (SpringProgram order = launch(node, "order", ExamplePaths.springStream(), "order", 0)) {
+            try (SpringProgram order =
+                    launch(node, "order", ExamplePaths.springStream(), "order", 0)) {
                 order.awaitExit();
                 assertThat(order.linesAfter("confirmed")).containsExactly("" + (COUNT + 2));
             }

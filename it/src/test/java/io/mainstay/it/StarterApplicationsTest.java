@@ -3,11 +3,11 @@ package io.mainstay.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.ReservedPorts;
-import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.DemoServiceProcess;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.DemoServiceProcess;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -110,7 +110,8 @@ class StarterApplicationsTest {
                                 "notification",
                                 node.eurekaUrl());
                 DemoServiceProcess order = boot4("order", node)) {
-            List<DemoServiceProcess> all = List.of(inventory, payment, otherPayment, notification, order);
+            List<DemoServiceProcess> all =
+                    List.of(inventory, payment, otherPayment, notification, order);
             for (DemoServiceProcess service : all) {
                 service.awaitStarted();
             }

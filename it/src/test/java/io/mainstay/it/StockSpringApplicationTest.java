@@ -3,9 +3,9 @@ package io.mainstay.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.DemoServiceProcess;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.DemoServiceProcess;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,21 +22,27 @@ class StockSpringApplicationTest {
     @TempDir Path directory;
 
     private DemoServiceProcess launch(Path program, String name, NodeProcess node) {
-        return DemoServiceProcess.launch(JavaProcess.sameJava(), program, directory, name, node.eurekaUrl());
+        return DemoServiceProcess.launch(
+                JavaProcess.sameJava(), program, directory, name, node.eurekaUrl());
     }
 
     private static void awaitBothSee(DemoServiceProcess one, DemoServiceProcess other) {
         Set<String> both = Set.of(one.id(), other.id());
         for (DemoServiceProcess client : Set.of(one, other)) {
-            Conditions.await(client.id() + " to see both", TIMEOUT, () -> client.visibleInstances().equals(both));
+            Conditions.await(
+                    client.id() + " to see both",
+                    TIMEOUT,
+                    () -> client.visibleInstances().equals(both));
         }
     }
 
     @Test
     void twoApplicationsSeeEachOtherAcrossANodeRestart() throws Exception {
         try (NodeProcess node = NodeProcess.start(directory.resolve("node"));
-                DemoServiceProcess inventory = launch(ExamplePaths.demoService(), "inventory", node);
-                DemoServiceProcess payment = launch(ExamplePaths.demoServiceOlder(), "payment", node)) {
+                DemoServiceProcess inventory =
+                        launch(ExamplePaths.demoService(), "inventory", node);
+                DemoServiceProcess payment =
+                        launch(ExamplePaths.demoServiceOlder(), "payment", node)) {
             inventory.awaitStarted();
             payment.awaitStarted();
             awaitBothSee(inventory, payment);
@@ -48,7 +54,8 @@ class StockSpringApplicationTest {
             assertThat(calls.ids()).containsExactlyInAnyOrder(inventory.id(), payment.id());
 
             // An instance that registers afterwards proves that both fetch from the restarted node.
-            try (DemoServiceProcess notification = launch(ExamplePaths.demoService(), "notification", node)) {
+            try (DemoServiceProcess notification =
+                    launch(ExamplePaths.demoService(), "notification", node)) {
                 notification.awaitStarted();
                 for (DemoServiceProcess client : Set.of(inventory, payment)) {
                     Conditions.await(

@@ -45,7 +45,8 @@ class StreamingClientAccessTest {
             env.put("MAINSTAY_PASSWORD", first.valueAfter("Password, shown this once:"));
             CliRunner.Result shop = program.run(env, "user", "add", "shop", "--role", "service");
             assertThat(shop.exitCode()).as(shop.err()).isZero();
-            Credentials right = Credentials.basic("shop", shop.valueAfter("Password, shown this once:"));
+            Credentials right =
+                    Credentials.basic("shop", shop.valueAfter("Password, shown this once:"));
 
             ClientOptions.Builder options =
                     ClientOptions.builder()

@@ -121,8 +121,10 @@ class StreamingClientTest {
                                     .build()));
             var east = client.subscribe("parts", Selector.zone("east"));
             var gold = client.subscribe("parts", Selector.label("tier", "gold"));
-            await().atMost(TIMEOUT).until(() -> RecordingSubscription.ids(east.view()).equals(Set.of("east")));
-            await().atMost(TIMEOUT).until(() -> RecordingSubscription.ids(gold.view()).equals(Set.of("west")));
+            await().atMost(TIMEOUT)
+                    .until(() -> RecordingSubscription.ids(east.view()).equals(Set.of("east")));
+            await().atMost(TIMEOUT)
+                    .until(() -> RecordingSubscription.ids(gold.view()).equals(Set.of("west")));
         }
     }
 

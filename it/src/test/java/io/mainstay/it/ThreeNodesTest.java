@@ -3,8 +3,8 @@ package io.mainstay.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.ReservedPorts;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -80,7 +80,10 @@ class ThreeNodesTest {
         Conditions.await(
                 "three voters",
                 TIMEOUT,
-                () -> runCli(two, "cluster", "status").out().startsWith("Any one node may be lost"));
+                () ->
+                        runCli(two, "cluster", "status")
+                                .out()
+                                .startsWith("Any one node may be lost"));
         Conditions.await(
                 "replicas that have caught up",
                 TIMEOUT,
@@ -92,7 +95,8 @@ class ThreeNodesTest {
                 TIMEOUT,
                 () -> eureka(two).register("ORDERS", "without-one", LEASE_SECONDS) == 204);
         awaitRegistered(three, "before", "at-three", "without-one");
-        assertThat(runCli(three, "cluster", "may-stop", "two").out()).contains("one is unreachable");
+        assertThat(runCli(three, "cluster", "may-stop", "two").out())
+                .contains("one is unreachable");
         Conditions.await(
                 "word of the node that is away",
                 TIMEOUT,

@@ -3,9 +3,9 @@ package io.mainstay.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.DemoServiceProcess;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.DemoServiceProcess;
 import io.mainstay.testkit.TestCertificate;
 
 import org.junit.jupiter.api.Test;
@@ -50,7 +50,8 @@ class TlsTest {
                                             node.httpUrl())
                                     .exitCode())
                     .isZero();
-            CliRunner.Result untrusted = program.run(Map.of(), "status", "--server", node.httpUrl());
+            CliRunner.Result untrusted =
+                    program.run(Map.of(), "status", "--server", node.httpUrl());
             assertThat(untrusted.exitCode()).isEqualTo(3);
             assertThat(untrusted.err()).contains("is not trusted").contains("--ca");
             CliRunner.Result plain =

@@ -3,10 +3,10 @@ package io.mainstay.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.DemoServiceProcess;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.DemoServiceProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -95,9 +95,11 @@ class UsersTest {
             }
             try (DemoServiceProcess inventory =
                             launch(node.eurekaUrl("shop", "shop-password"), "inventory");
-                    DemoServiceProcess payment = launch(teamUrl(node, "team-a", "team-a"), "payment");
+                    DemoServiceProcess payment =
+                            launch(teamUrl(node, "team-a", "team-a"), "payment");
                     DemoServiceProcess thief = launch(node.eurekaUrl("shop", "wrong"), "thief");
-                    DemoServiceProcess stranger = launch(teamUrl(node, "team-a", "team-b"), "stranger")) {
+                    DemoServiceProcess stranger =
+                            launch(teamUrl(node, "team-a", "team-b"), "stranger")) {
                 for (DemoServiceProcess one : List.of(inventory, payment, thief, stranger)) {
                     one.awaitStarted();
                 }
@@ -164,7 +166,8 @@ class UsersTest {
                 .status();
     }
 
-    private static void assertEachSeesOnlyItsNamespace(DemoServiceProcess inventory, DemoServiceProcess payment) {
+    private static void assertEachSeesOnlyItsNamespace(
+            DemoServiceProcess inventory, DemoServiceProcess payment) {
         Conditions.await(
                 "each client to see itself and nobody else",
                 TIMEOUT,

@@ -90,7 +90,8 @@ final class DebianPackageWriter {
     }
 
     private static ArArchiveEntry member(String name, long bytes) {
-        return new ArArchiveEntry(name, bytes, 0, 0, 0100644, TarWriter.MODIFIED_TIME.getEpochSecond());
+        return new ArArchiveEntry(
+                name, bytes, 0, 0, 0100644, TarWriter.MODIFIED_TIME.getEpochSecond());
     }
 
     private String controlFile(long bytes) {
@@ -123,7 +124,9 @@ final class DebianPackageWriter {
                                 .append("  ")
                                 .append(entry.getKey())
                                 .append('\n');
-                case Text text -> throw new IllegalStateException("In-memory text entries are not supported in the data archive");
+                case Text text ->
+                        throw new IllegalStateException(
+                                "In-memory text entries are not supported in the data archive");
                 case PackageFileTree.Directory directory -> {}
                 case PackageFileTree.Link link -> {}
             }

@@ -41,8 +41,12 @@ final class OciImageWriter {
         MessageDigest compressedDigest = PackageChecksums.newDigest("SHA-256");
         MessageDigest uncompressedDigest = PackageChecksums.newDigest("SHA-256");
         try (OutputStream gzip =
-                        TarWriter.gzip(new DigestOutputStream(Files.newOutputStream(tempFile), compressedDigest));
-                OutputStream tar = new DigestOutputStream(new NonClosingOutputStream(gzip), uncompressedDigest)) {
+                        TarWriter.gzip(
+                                new DigestOutputStream(
+                                        Files.newOutputStream(tempFile), compressedDigest));
+                OutputStream tar =
+                        new DigestOutputStream(
+                                new NonClosingOutputStream(gzip), uncompressedDigest)) {
             TarWriter.write(files, "", tar);
         }
         diffIds.add("sha256:" + PackageChecksums.hex(uncompressedDigest));
@@ -56,7 +60,8 @@ final class OciImageWriter {
     /// @param name the reference name by which tools find the image in the directory
     /// @param runtimeConfig the execution parameters, keyed as in the specification: `User`, `Cmd`,
     ///     …
-    void finish(String name, String architecture, Map<String, Object> runtimeConfig) throws IOException {
+    void finish(String name, String architecture, Map<String, Object> runtimeConfig)
+            throws IOException {
         Map<String, Object> config = new LinkedHashMap<>();
         config.put("created", TarWriter.MODIFIED_TIME.toString());
         config.put("architecture", architecture);
@@ -81,7 +86,8 @@ final class OciImageWriter {
                 directory.resolve("index.json"),
                 CliJson.write(Map.of("schemaVersion", 2, "manifests", List.of(entry))));
         Files.writeString(
-                directory.resolve("oci-layout"), CliJson.write(Map.of("imageLayoutVersion", "1.0.0")));
+                directory.resolve("oci-layout"),
+                CliJson.write(Map.of("imageLayoutVersion", "1.0.0")));
     }
 
     private Map<String, Object> writeJsonBlob(String type, Object value) throws IOException {

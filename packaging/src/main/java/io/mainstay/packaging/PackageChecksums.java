@@ -18,7 +18,8 @@ final class PackageChecksums {
         try {
             return MessageDigest.getInstance(algorithm);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Missing a digest algorithm that every JDK provides", e);
+            throw new IllegalStateException(
+                    "Missing a digest algorithm that every JDK provides", e);
         }
     }
 

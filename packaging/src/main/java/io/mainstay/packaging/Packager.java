@@ -36,8 +36,7 @@ public final class Packager {
     /// @param to the output directory
     /// @param version the project version
     /// @param debianVersion the same, or one that dpkg sorts earlier for a build between releases
-    public Packager(
-            Path checkout, Path to, String version, String debianVersion, PrintStream log) {
+    public Packager(Path checkout, Path to, String version, String debianVersion, PrintStream log) {
         this.checkout = checkout.toAbsolutePath().normalize();
         this.to = to.toAbsolutePath().normalize();
         this.version = version;
@@ -98,14 +97,16 @@ public final class Packager {
 
     private void buildArchive(Path program) throws IOException {
         String name = "mainstay-" + version;
-        Path file = to.resolve("%s-%s-%s.tar.gz".formatted(name, operatingSystem(), architecture()));
+        Path file =
+                to.resolve("%s-%s-%s.tar.gz".formatted(name, operatingSystem(), architecture()));
         TarWriter.gzip(new PackageFileTree().addTree(name, program), file);
         reportArtifact(file);
     }
 
     private void buildDebianPackage(Path program) throws IOException {
         if (!operatingSystem().equals("linux")) {
-            log.println("Skipping the Debian package: the Java runtime is for " + operatingSystem());
+            log.println(
+                    "Skipping the Debian package: the Java runtime is for " + operatingSystem());
             return;
         }
         Path file = to.resolve("mainstay_%s_%s.deb".formatted(debianVersion, architecture()));
@@ -131,7 +132,8 @@ public final class Packager {
         }
         OciImageWriter image = new OciImageWriter(directory);
         image.addLayer(ImageBaseLayer.of(program.resolve("runtime"), IMAGE_UID));
-        image.addLayer(new PackageFileTree().addTree("opt/mainstay/runtime", program.resolve("runtime")));
+        image.addLayer(
+                new PackageFileTree().addTree("opt/mainstay/runtime", program.resolve("runtime")));
         image.addLayer(
                 new PackageFileTree()
                         .addTree("opt/mainstay/bin", program.resolve("bin"))
@@ -140,7 +142,10 @@ public final class Packager {
                                 "opt/mainstay/" + ThirdPartyNotices.FILE,
                                 PackageFileTree.REGULAR,
                                 program.resolve(ThirdPartyNotices.FILE))
-                        .file("opt/mainstay/LICENSE", PackageFileTree.REGULAR, program.resolve("LICENSE")));
+                        .file(
+                                "opt/mainstay/LICENSE",
+                                PackageFileTree.REGULAR,
+                                program.resolve("LICENSE")));
         image.finish(version, architecture(), imageConfig());
         Path file = to.resolve("mainstay-%s-%s.oci.tar".formatted(version, architecture()));
         try (var out = Files.newOutputStream(file)) {
@@ -184,7 +189,9 @@ public final class Packager {
     private void buildKubernetesFiles() throws IOException {
         Path chart = to.resolve("mainstay-chart-" + version + ".tgz");
         TarWriter.gzip(
-                new PackageFileTree().addTree("mainstay", checkout.resolve("packaging/helm/mainstay")), chart);
+                new PackageFileTree()
+                        .addTree("mainstay", checkout.resolve("packaging/helm/mainstay")),
+                chart);
         reportArtifact(chart);
         for (String name : List.of("kubernetes/mainstay.yaml", "Dockerfile")) {
             Path source = checkout.resolve("packaging").resolve(name);

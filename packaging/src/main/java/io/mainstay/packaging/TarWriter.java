@@ -1,9 +1,9 @@
 package io.mainstay.packaging;
 
-import io.mainstay.packaging.PackageFileTree.LocalFile;
-import io.mainstay.packaging.PackageFileTree.Entry;
 import io.mainstay.packaging.PackageFileTree.Directory;
+import io.mainstay.packaging.PackageFileTree.Entry;
 import io.mainstay.packaging.PackageFileTree.Link;
+import io.mainstay.packaging.PackageFileTree.LocalFile;
 import io.mainstay.packaging.PackageFileTree.Text;
 
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;

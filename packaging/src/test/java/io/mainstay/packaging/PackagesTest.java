@@ -117,7 +117,11 @@ class PackagesTest {
     void archiveIsRelocatable() throws IOException {
         Path available = Files.createDirectories(workDirectory.resolve("some where"));
         ExternalCommandRunner.run(
-                "tar", "-xzf", findPackage("mainstay-.*\\.tar\\.gz").toString(), "-C", available.toString());
+                "tar",
+                "-xzf",
+                findPackage("mainstay-.*\\.tar\\.gz").toString(),
+                "-C",
+                available.toString());
         Path program = available.resolve("moved");
         Files.move(available.resolve("mainstay-" + version), program);
         assertThat(program.resolve("ops/mainstay-alerts.yml")).isRegularFile();
@@ -129,7 +133,8 @@ class PackagesTest {
         Path link = workDirectory.resolve("mainstay");
         Files.createSymbolicLink(link, Path.of("some where/moved/bin/mainstay"));
         Path home = home("archive-home", UNPRIVILEGED_UID);
-        InstalledDistribution mainstay = new InstalledDistribution(launcherCommand(UNPRIVILEGED_UID, link), home);
+        InstalledDistribution mainstay =
+                new InstalledDistribution(launcherCommand(UNPRIVILEGED_UID, link), home);
 
         assertThat(mainstay.run("--version")).startsWith("mainstay " + version + " (");
         // Makes the JVM fail if it cannot use the AOT cache.
@@ -147,7 +152,9 @@ class PackagesTest {
 
     @Test
     void theDebianPackageUpgradesAndKeepsDataAndConfiguration() throws IOException {
-        requireTool(InstalledDistribution.isRoot() && hasTool("dpkg") && hasTool("useradd"), "root, dpkg and useradd");
+        requireTool(
+                InstalledDistribution.isRoot() && hasTool("dpkg") && hasTool("useradd"),
+                "root, dpkg and useradd");
         Path root = emptySystem();
         Path old = earlierPackage();
         dpkg(root, "--install", old.toString());
@@ -163,7 +170,9 @@ class PackagesTest {
 
         assertThat(config).content().contains("node.id: kept");
         assertThat(root.resolve("usr/lib/mainstay/lib/only-in-0.1.0.jar")).doesNotExist();
-        InstalledDistribution mainstay = new InstalledDistribution(launcherCommand(user, root.resolve("usr/bin/mainstay")), workDirectory);
+        InstalledDistribution mainstay =
+                new InstalledDistribution(
+                        launcherCommand(user, root.resolve("usr/bin/mainstay")), workDirectory);
         try (Node node =
                 mainstay.start(
                         Map.of(),
@@ -175,7 +184,8 @@ class PackagesTest {
             assertThat(mainstay.run("status", "--server", node.url())).contains("kept");
             assertThat(mainstay.run("registry", "services", "--server", node.url()))
                     .contains("BILLING");
-            assertThat(StockClientChecks.drain(node, "orders")).containsExactly("one", "two", "three");
+            assertThat(StockClientChecks.drain(node, "orders"))
+                    .containsExactly("one", "two", "three");
             StockClientChecks.eureka(node);
             assertThat(node.stop()).isEqualTo(143);
         }
@@ -206,7 +216,8 @@ class PackagesTest {
         Files.writeString(program.resolve("lib/only-in-0.1.0.jar"), "");
         Path file = workDirectory.resolve("earlier.deb");
         String architecture = ExternalCommandRunner.run("dpkg", "--print-architecture").strip();
-        new DebianPackageWriter(CHECKOUT.resolve("packaging/src/main/debian"), "0.1.0", architecture)
+        new DebianPackageWriter(
+                        CHECKOUT.resolve("packaging/src/main/debian"), "0.1.0", architecture)
                 .write(program, List.of(CHECKOUT.resolve("LICENSE")), file);
         return file;
     }
@@ -234,11 +245,15 @@ class PackagesTest {
 
     @Test
     void imageRunsWithoutHostFiles() throws IOException {
-        requireTool(InstalledDistribution.isRoot() && hasTool("umoci") && hasTool("chroot"), "root, umoci and chroot");
+        requireTool(
+                InstalledDistribution.isRoot() && hasTool("umoci") && hasTool("chroot"),
+                "root, umoci and chroot");
         Path layout = Files.createDirectories(workDirectory.resolve("layout"));
-        ExternalCommandRunner.run("tar", "-xf", findPackage(".*\\.oci\\.tar").toString(), "-C", layout.toString());
+        ExternalCommandRunner.run(
+                "tar", "-xf", findPackage(".*\\.oci\\.tar").toString(), "-C", layout.toString());
         Path bundle = workDirectory.resolve("bundle");
-        ExternalCommandRunner.run("umoci", "unpack", "--image", layout + ":" + version, bundle.toString());
+        ExternalCommandRunner.run(
+                "umoci", "unpack", "--image", layout + ":" + version, bundle.toString());
         Path root = bundle.resolve("rootfs");
         assertThat(root.resolve("opt/mainstay/THIRD-PARTY-NOTICES")).isNotEmptyFile();
         createDevices(root);

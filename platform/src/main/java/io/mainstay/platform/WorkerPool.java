@@ -38,7 +38,10 @@ public final class WorkerPool implements AutoCloseable {
                 try {
                     task.run();
                 } catch (RuntimeException e) {
-                    LOG.error("Task in worker pool {} failed; continuing with the next task", name, e);
+                    LOG.error(
+                            "Task in worker pool {} failed; continuing with the next task",
+                            name,
+                            e);
                 }
             }
         } catch (InterruptedException e) {

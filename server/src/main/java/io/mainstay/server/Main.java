@@ -21,12 +21,12 @@ import io.mainstay.server.command.ClusterUpCommand;
 import io.mainstay.server.command.CompletionCommand;
 import io.mainstay.server.command.ConfigCommand;
 import io.mainstay.server.command.DoctorCommand;
-import io.mainstay.server.command.UserInitCommand;
 import io.mainstay.server.command.JournalCommand;
 import io.mainstay.server.command.NodeStarter;
 import io.mainstay.server.command.RecoverCommand;
 import io.mainstay.server.command.RestoreCommand;
 import io.mainstay.server.command.StartCommand;
+import io.mainstay.server.command.UserInitCommand;
 import io.mainstay.server.node.ServerNode;
 
 import org.jspecify.annotations.Nullable;
@@ -56,7 +56,8 @@ import java.util.Set;
 public final class Main implements Runnable {
 
     /// Commands that inspect the other commands.
-    private static final Set<String> NEED_FULL_TREE = Set.of("completion", "complete-names", "doctor");
+    private static final Set<String> NEED_FULL_TREE =
+            Set.of("completion", "complete-names", "doctor");
 
     @Option(
             names = {"-h", "--help"},
@@ -86,7 +87,9 @@ public final class Main implements Runnable {
         CommandTree partial = commands(starter, arguments[0]);
         // An unknown command needs the full tree, to suggest similar commands.
         boolean option = arguments[0].equals("--version") || arguments[0].equals("-V");
-        return partial.isEmpty() && !option ? commandLine(starter) : CliErrorHandlers.install(partial.root());
+        return partial.isEmpty() && !option
+                ? commandLine(starter)
+                : CliErrorHandlers.install(partial.root());
     }
 
     private static CommandTree commands(NodeStarter starter, @Nullable String invoked) {
@@ -119,7 +122,8 @@ public final class Main implements Runnable {
                         .add("complete-names", CompleteNamesCommand::new)
                         .add("version", VersionCommand::new);
         return JobCli.addTo(
-                CoordinationCommands.addTo(TopicAndGroupCommands.addTo(MessagingCommands.addTo(tree))));
+                CoordinationCommands.addTo(
+                        TopicAndGroupCommands.addTo(MessagingCommands.addTo(tree))));
     }
 
     public static void main(String[] arguments) {

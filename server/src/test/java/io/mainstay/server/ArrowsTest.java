@@ -40,7 +40,9 @@ class ArrowsTest {
                     Map.entry("kernel.journal.Log", "planted.kernel.group.Raft raft;"),
                     Map.entry("kernel.group.Raft", "planted.stock.api.Stock stock;"),
                     Map.entry("kernel.group.engine.Engine", ""),
-Map.entry("stock.api.Stock", "planted.head.soap.Soap head; planted.kernel.group.engine.Engine engine;"),
+                    Map.entry(
+                            "stock.api.Stock",
+                            "planted.head.soap.Soap head; planted.kernel.group.engine.Engine engine;"),
                     Map.entry(
                             "stock.service.Shelves",
                             "planted.money.service.Till till; planted.stock.state.Rows rows;"),

@@ -111,12 +111,18 @@ final class DependencyRules {
                         .should()
                         .dependOnClassesThat()
                         .resideInAPackage(root + ".kernel.group.."));
-        rules.put("domains use only the API of raft groups", noneOf(inADomain(), List.of(root + ".kernel.group.*..", root + ".kernel.directory..")));
+        rules.put(
+                "domains use only the API of raft groups",
+                noneOf(
+                        inADomain(),
+                        List.of(root + ".kernel.group.*..", root + ".kernel.directory..")));
         DescribedPredicate<JavaClass> kafka = resideInAPackage("org.apache.kafka..");
         rules.put(
                 "only kernel.group and kernel.directory see the raft engine",
                 noClasses()
-                        .that(not(in(root + ".kernel.group..")).and(not(in(root + ".kernel.directory.."))))
+                        .that(
+                                not(in(root + ".kernel.group.."))
+                                        .and(not(in(root + ".kernel.directory.."))))
                         .should()
                         .dependOnClassesThat(in("org.apache.kafka.raft..")));
         rules.put(
@@ -124,7 +130,8 @@ final class DependencyRules {
                 noClasses()
                         .that(
                                 not(in(root + ".kernel.group.."))
-                                        .and(not(in(root + ".kernel.directory.."))).and(not(in(root + ".topics.batch..")))
+                                        .and(not(in(root + ".kernel.directory..")))
+                                        .and(not(in(root + ".topics.batch..")))
                                         .and(not(in(root + ".topics.coordinator..")))
                                         .and(not(in(root + ".topics.compact..")))
                                         .and(not(in(root + ".topics.search..")))
@@ -146,7 +153,9 @@ final class DependencyRules {
                         .should()
                         .dependOnClassesThat()
                         .resideInAPackage("io.opentelemetry.."));
-        rules.put("clock, randomness, threads and files come from the platform", platformAccessRule());
+        rules.put(
+                "clock, randomness, threads and files come from the platform",
+                platformAccessRule());
         rules.put(
                 "nothing is serialised by its class",
                 noClasses()
@@ -271,7 +280,9 @@ final class DependencyRules {
                                                 root + ".common..",
                                                 root + ".kernel..",
                                                 root + ".head..",
-                                                root + ".server.node..", root + ".server.controller..", root + ".server.health..")))
+                                                root + ".server.node..",
+                                                root + ".server.controller..",
+                                                root + ".server.health..")))
                 // The raft engine's constructor takes a java.util.Random, which is derived from the
                 // platform's random source.
                 .and()

@@ -80,7 +80,8 @@ class LauncherTest {
     void clusterUpGetsTheJvmFlagsOfANode(@TempDir Path program) throws Exception {
         assertThat(launchedCommand(program, "auto", List.of("cluster", "up")))
                 .doesNotContain("TieredStopAtLevel")
-                .isEqualTo(launchedCommand(program, "auto").replace("Main start", "Main cluster up"));
+                .isEqualTo(
+                        launchedCommand(program, "auto").replace("Main start", "Main cluster up"));
     }
 
     @Test

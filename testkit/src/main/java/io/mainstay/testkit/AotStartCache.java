@@ -42,7 +42,8 @@ public final class AotStartCache {
         Path cache = Path.of(path);
         try {
             FileTime newest = newestJarTime(classpath);
-            if (newest == null || !isUpToDate(cache, newest) && !createIfStale(cache, classpath, newest)) {
+            if (newest == null
+                    || !isUpToDate(cache, newest) && !createIfStale(cache, classpath, newest)) {
                 return List.of();
             }
         } catch (IOException e) {
@@ -72,7 +73,8 @@ public final class AotStartCache {
     }
 
     /// Creates the cache, or waits for another JVM that is already creating it.
-    private static boolean createIfStale(Path cache, String classpath, FileTime newest) throws IOException {
+    private static boolean createIfStale(Path cache, String classpath, FileTime newest)
+            throws IOException {
         Path directory = cache.toAbsolutePath().getParent();
         if (directory != null) {
             Files.createDirectories(directory);
@@ -104,7 +106,9 @@ public final class AotStartCache {
                                 log))) {
             Conditions.await("the start cache", CREATE_TIMEOUT, () -> !trainingRun.isAlive());
             if (trainingRun.exitCode() != 0 || !Files.exists(output)) {
-                System.out.println("No start cache was created, so nodes start more slowly: " + trainingRun.log());
+                System.out.println(
+                        "No start cache was created, so nodes start more slowly: "
+                                + trainingRun.log());
                 return false;
             }
         }

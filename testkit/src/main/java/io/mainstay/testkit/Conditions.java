@@ -59,7 +59,8 @@ public final class Conditions {
             }
             if (System.nanoTime() - start > timeout.toNanos()) {
                 throw new AssertionError(
-                        "Condition not met within " + timeout.toMillis() + " ms: " + description, failure);
+                        "Condition not met within " + timeout.toMillis() + " ms: " + description,
+                        failure);
             }
             pause(pollInterval(System.nanoTime() - start));
         }

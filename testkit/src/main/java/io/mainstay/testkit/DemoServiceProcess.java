@@ -46,7 +46,12 @@ public final class DemoServiceProcess implements AutoCloseable {
     /// @param name the service to run: order, inventory, payment or notification
     /// @param extraArguments additional application arguments
     public static DemoServiceProcess launch(
-            Path java, Path target, Path logs, String name, String eurekaUrl, String... extraArguments) {
+            Path java,
+            Path target,
+            Path logs,
+            String name,
+            String eurekaUrl,
+            String... extraArguments) {
         return launch(
                 java,
                 target,
@@ -62,7 +67,12 @@ public final class DemoServiceProcess implements AutoCloseable {
     ///     for the older release line
     /// @param grpcPort the gRPC port of a node on loopback
     public static DemoServiceProcess launchStreaming(
-            Path java, Path target, Path logs, String name, int grpcPort, String... extraArguments) {
+            Path java,
+            Path target,
+            Path logs,
+            String name,
+            int grpcPort,
+            String... extraArguments) {
         return launchStreaming(java, target, logs, name, "127.0.0.1:" + grpcPort, extraArguments);
     }
 
@@ -70,7 +80,12 @@ public final class DemoServiceProcess implements AutoCloseable {
     ///
     /// @param addresses the nodes as comma-separated `host:port`
     public static DemoServiceProcess launchStreaming(
-            Path java, Path target, Path logs, String name, String addresses, String... extraArguments) {
+            Path java,
+            Path target,
+            Path logs,
+            String name,
+            String addresses,
+            String... extraArguments) {
         return launch(
                 java,
                 target,

@@ -18,7 +18,8 @@ import java.util.regex.Pattern;
 /// Every start uses the same ports, as a production node does, so that clients can reconnect.
 public final class NodeProcess implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
-    private static final Pattern UNKNOWN_SETTING = Pattern.compile("there is no setting ([\\w.-]+\\w)");
+    private static final Pattern UNKNOWN_SETTING =
+            Pattern.compile("there is no setting ([\\w.-]+\\w)");
     static final String MAIN = "io.mainstay.server.Main";
 
     /// Halves the CPU time of a start, for short-lived nodes.
@@ -59,7 +60,11 @@ public final class NodeProcess implements AutoCloseable {
     private JavaProcess process;
 
     private NodeProcess(
-            Path java, List<String> extraFlags, String classpath, Path home, List<String> settings) {
+            Path java,
+            List<String> extraFlags,
+            String classpath,
+            Path home,
+            List<String> settings) {
         this.java = java;
         List<String> all = new ArrayList<>(FLAGS);
         all.addAll(extraFlags);
@@ -94,7 +99,8 @@ public final class NodeProcess implements AutoCloseable {
     /// Like [#start(Path, String...)], but through a wrapper that launches the same Java.
     ///
     /// @param extraFlags additional JVM flags
-    public static NodeProcess start(Path java, List<String> extraFlags, Path home, String... settings) {
+    public static NodeProcess start(
+            Path java, List<String> extraFlags, Path home, String... settings) {
         List<String> flags = new ArrayList<>(AotStartCache.flags());
         flags.add(C1_ONLY_FLAG);
         flags.addAll(extraFlags);
@@ -270,7 +276,9 @@ public final class NodeProcess implements AutoCloseable {
         try {
             String json =
                     Conditions.awaitValue(
-                            "the node's ready file", START_TIMEOUT, () -> readyFile(ready, started));
+                            "the node's ready file",
+                            START_TIMEOUT,
+                            () -> readyFile(ready, started));
             httpPort = port(json, "http");
             eurekaPort = port(json, "eureka");
             grpcPort = port(json, "grpc");
@@ -288,7 +296,8 @@ public final class NodeProcess implements AutoCloseable {
             String log = started.logWithThreadDump().substring(before);
             started.kill();
             throw new IllegalStateException(
-                    "The node did not start: %s%nIts output:%n%s".formatted(e.getMessage(), log), e);
+                    "The node did not start: %s%nIts output:%n%s".formatted(e.getMessage(), log),
+                    e);
         }
     }
 

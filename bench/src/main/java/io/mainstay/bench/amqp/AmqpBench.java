@@ -14,7 +14,8 @@ import java.util.concurrent.Callable;
 /// reflect PerfTest as much as the broker.
 @Command(
         name = "amqp",
-        description = "Compare a node with RabbitMQ (classic and quorum queues) under PerfTest load.",
+        description =
+                "Compare a node with RabbitMQ (classic and quorum queues) under PerfTest load.",
         mixinStandardHelpOptions = true)
 public final class AmqpBench implements Callable<Integer> {
 
@@ -22,7 +23,8 @@ public final class AmqpBench implements Callable<Integer> {
     private static final int OVERHEAD_SECONDS = 3;
 
     /// Scenarios that run only if `--only` names them.
-    private static final Set<String> OPTIONAL_SCENARIOS = Set.of("backlog", "deep", "trickle", "delays");
+    private static final Set<String> OPTIONAL_SCENARIOS =
+            Set.of("backlog", "deep", "trickle", "delays");
 
     @Option(names = "--java", required = true, hidden = true)
     private String java = "";
@@ -50,10 +52,14 @@ public final class AmqpBench implements Callable<Integer> {
                     "Extra JVM flag for the node, for example -XX:StartFlightRecording:filename=node.jfr; repeatable")
     private List<String> flags = List.of();
 
-    @Option(names = "--rounds", description = "Number of rounds per broker (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--rounds",
+            description = "Number of rounds per broker (default: ${DEFAULT-VALUE})")
     private int rounds = 2;
 
-    @Option(names = "--seconds", description = "Duration of each load in seconds (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--seconds",
+            description = "Duration of each load in seconds (default: ${DEFAULT-VALUE})")
     private int seconds = 10;
 
     @Option(
@@ -69,7 +75,8 @@ public final class AmqpBench implements Callable<Integer> {
 
     @Option(
             names = "--spread",
-            description = "Period in seconds over which the delayed messages become due (default: ${DEFAULT-VALUE})")
+            description =
+                    "Period in seconds over which the delayed messages become due (default: ${DEFAULT-VALUE})")
     private int spread = 600;
 
     @Option(
@@ -138,7 +145,8 @@ public final class AmqpBench implements Callable<Integer> {
                                 flags),
                         peerOnly ? List.of() : collectors,
                         !nodeOnly)) {
-            int loads = selected.stream().mapToInt(scenario -> scenario.loadsPerRound(brokers)).sum();
+            int loads =
+                    selected.stream().mapToInt(scenario -> scenario.loadsPerRound(brokers)).sum();
             if (loads > 0) {
                 long totalSeconds = (long) loads * (rounds + 1) * (seconds + OVERHEAD_SECONDS);
                 System.out.printf(
@@ -146,7 +154,8 @@ public final class AmqpBench implements Callable<Integer> {
                         loads, rounds, seconds, totalSeconds / 60 + 1);
             }
             for (AmqpScenario scenario : selected) {
-                scenario.run(brokers, new AmqpScenario.Plan(seconds, rounds, backlog, delayed, spread));
+                scenario.run(
+                        brokers, new AmqpScenario.Plan(seconds, rounds, backlog, delayed, spread));
             }
             return 0;
         }

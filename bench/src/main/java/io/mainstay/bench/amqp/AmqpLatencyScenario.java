@@ -13,7 +13,8 @@ import java.util.List;
 /// due during it. Each round also measures the disk's sync latency for [TailLatencyGoal].
 final class AmqpLatencyScenario implements AmqpScenario {
 
-    private static final AmqpLoadShape SHAPE = new AmqpLoadShape(1_024, AmqpLoadShape.Layout.Q1, 100, 100);
+    private static final AmqpLoadShape SHAPE =
+            new AmqpLoadShape(1_024, AmqpLoadShape.Layout.Q1, 100, 100);
 
     private static final long SYNC_SAMPLE_NANOS = 2_000_000_000L;
 
@@ -37,16 +38,14 @@ final class AmqpLatencyScenario implements AmqpScenario {
     @Override
     public void run(BenchBrokerSet brokers, Plan plan) throws Exception {
         List<BrokerTarget> targets = brokers.targets();
-        int rate = perSecond == 0 ? halfOfSlowestRate(targets, brokers.perfTest(), plan) : perSecond;
+        int rate =
+                perSecond == 0 ? halfOfSlowestRate(targets, brokers.perfTest(), plan) : perSecond;
         System.out.printf(
                 "%nlatency: 1 KiB, persistent, confirmed, one queue, fixed rate of %,d messages/s%n",
                 rate);
         System.out.printf(
                 "%-18s %10s %34s %34s%n",
-                "broker",
-                "CPU-s/mio",
-                "delivery p50/99/99.9/max ms",
-                "confirm p50/99/99.9/max ms");
+                "broker", "CPU-s/mio", "delivery p50/99/99.9/max ms", "confirm p50/99/99.9/max ms");
         List<List<FixedRateAmqpLoad.Latencies>> all = new ArrayList<>();
         targets.forEach(target -> all.add(new ArrayList<>()));
         Histogram syncs = new Histogram(3);
@@ -59,8 +58,10 @@ final class AmqpLatencyScenario implements AmqpScenario {
                 }
                 for (int i = 0; i < targets.size(); i++) {
                     FixedRateAmqpLoad load =
-                            new FixedRateAmqpLoad(targets.get(i), SHAPE.bytes(), rate, SHAPE.prefetch());
-                    FixedRateAmqpLoad.Latencies latencies = load.run(round < 0 ? 3 : plan.seconds());
+                            new FixedRateAmqpLoad(
+                                    targets.get(i), SHAPE.bytes(), rate, SHAPE.prefetch());
+                    FixedRateAmqpLoad.Latencies latencies =
+                            load.run(round < 0 ? 3 : plan.seconds());
                     if (round >= 0) {
                         all.get(i).add(latencies);
                     }
@@ -69,7 +70,8 @@ final class AmqpLatencyScenario implements AmqpScenario {
         } finally {
             Files.deleteIfExists(brokers.scratchFile());
         }
-        List<FixedRateAmqpLoad.Latencies> sums = all.stream().map(FixedRateAmqpLoad.Latencies::sum).toList();
+        List<FixedRateAmqpLoad.Latencies> sums =
+                all.stream().map(FixedRateAmqpLoad.Latencies::sum).toList();
         for (int i = 0; i < targets.size(); i++) {
             FixedRateAmqpLoad.Latencies sum = sums.get(i);
             System.out.printf(
@@ -83,7 +85,8 @@ final class AmqpLatencyScenario implements AmqpScenario {
                 "%-18s %10s %34s  an fdatasync after each append of %,d bytes%n",
                 "raw disk", "", FixedRateAmqpLoad.formatPercentiles(syncs), SHAPE.bytes());
         for (int i = 0; i < targets.size(); i++) {
-            System.out.printf("%s, latency spikes%n  %s%n", targets.get(i).name(), sums.get(i).spikes());
+            System.out.printf(
+                    "%s, latency spikes%n  %s%n", targets.get(i).name(), sums.get(i).spikes());
         }
         printGoalVerdict(targets, sums, syncs);
     }
@@ -95,14 +98,16 @@ final class AmqpLatencyScenario implements AmqpScenario {
                 TailLatencyGoal goal = new TailLatencyGoal(sums.get(classic), syncs);
                 for (int i = 0; i < targets.size(); i++) {
                     if (targets.get(i).isMainstay()) {
-                        System.out.println(targets.get(i).name() + ": " + goal.verdict(sums.get(i)));
+                        System.out.println(
+                                targets.get(i).name() + ": " + goal.verdict(sums.get(i)));
                     }
                 }
             }
         }
     }
 
-    private static int halfOfSlowestRate(List<BrokerTarget> targets, PerfTestRunner load, Plan plan) throws Exception {
+    private static int halfOfSlowestRate(List<BrokerTarget> targets, PerfTestRunner load, Plan plan)
+            throws Exception {
         double slowest = Double.MAX_VALUE;
         for (List<PerfTestResult> rounds :
                 SteadyLoadScenario.measure(

@@ -43,7 +43,9 @@ record AmqpLoadShape(int bytes, Layout layout, int window, int prefetch) {
     /// Returns the shapes that match a pattern such as `1KiB/q1/*/p100`.
     static List<AmqpLoadShape> matching(String pattern) {
         String[] patternParts = pattern.split("/", -1);
-        return all().stream().filter(shape -> matches(shape.name().split("/", -1), patternParts)).toList();
+        return all().stream()
+                .filter(shape -> matches(shape.name().split("/", -1), patternParts))
+                .toList();
     }
 
     private static boolean matches(String[] parts, String[] patternParts) {
@@ -80,7 +82,8 @@ record AmqpLoadShape(int bytes, Layout layout, int window, int prefetch) {
         List<String> arguments = new ArrayList<>(baseArguments(bytes, window, prefetch));
         switch (layout) {
             case Q1 -> arguments.addAll(List.of("--queue", QUEUE));
-            case Q10 -> arguments.addAll(multiQueueArguments("--producers", "10", "--consumers", "10"));
+            case Q10 ->
+                    arguments.addAll(multiQueueArguments("--producers", "10", "--consumers", "10"));
             case FANOUT ->
                     arguments.addAll(
                             multiQueueArguments(

@@ -49,7 +49,8 @@ final class AmqpResultTable {
                 median(rounds, m -> m.usage().switches() / m.messages()),
                 formatOrDash("%,.0f", median(rounds, m -> m.usage().journalBytes() / m.messages())),
                 formatOrDash("%.4f", median(rounds, m -> m.usage().syncs() / m.messages())),
-                formatOrDash("%,.0f", median(rounds, m -> m.usage().allocatedBytes() / m.messages())));
+                formatOrDash(
+                        "%,.0f", median(rounds, m -> m.usage().allocatedBytes() / m.messages())));
     }
 
     private static String formatOrDash(String format, double value) {
@@ -59,18 +60,23 @@ final class AmqpResultTable {
     /// Prints the first target's results relative to the other targets and to the raw disk.
     ///
     /// @param rawPerSecond the message rate of raw appends with the same window
-    static void printRatios(List<BrokerTarget> targets, List<List<PerfTestResult>> all, double rawPerSecond) {
+    static void printRatios(
+            List<BrokerTarget> targets, List<List<PerfTestResult>> all, double rawPerSecond) {
         List<PerfTestResult> first = all.getFirst();
         List<String> parts = new ArrayList<>();
         parts.add(
                 "%.1f %% of the %,.0f/s of raw appends and fdatasyncs with the same window"
                         .formatted(
-                                100 * median(first, PerfTestResult::sent) / rawPerSecond, rawPerSecond));
+                                100 * median(first, PerfTestResult::sent) / rawPerSecond,
+                                rawPerSecond));
         for (int i = 1; i < targets.size(); i++) {
             List<PerfTestResult> other = all.get(i);
-            double throughputRatio = median(first, PerfTestResult::throughput) / median(other, PerfTestResult::throughput);
+            double throughputRatio =
+                    median(first, PerfTestResult::throughput)
+                            / median(other, PerfTestResult::throughput);
             double cpuRatio =
-                    median(other, PerfTestResult::cpuPerMillion) / median(first, PerfTestResult::cpuPerMillion);
+                    median(other, PerfTestResult::cpuPerMillion)
+                            / median(first, PerfTestResult::cpuPerMillion);
             parts.add(
                     targets.get(i).name().equals(BrokerTarget.FLOOR)
                             ? "%.0f %% of the throughput of the null broker, which uses %.2f times the CPU"
@@ -78,7 +84,8 @@ final class AmqpResultTable {
                             : "%.1f times the throughput of %s, which uses %.1f times the CPU"
                                     .formatted(throughputRatio, targets.get(i).name(), cpuRatio));
         }
-        System.out.printf("%-22s %s: %s%n", "", targets.getFirst().name(), String.join("; ", parts));
+        System.out.printf(
+                "%-22s %s: %s%n", "", targets.getFirst().name(), String.join("; ", parts));
     }
 
     static double median(List<PerfTestResult> rounds, ToDoubleFunction<PerfTestResult> metric) {

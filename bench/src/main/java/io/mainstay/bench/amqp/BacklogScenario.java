@@ -62,7 +62,8 @@ record BacklogScenario(String name, int size, int perSecond) implements AmqpScen
         AmqpResultTable.printRows("consume, prefetch 1000", targets, drains);
     }
 
-    private PerfTestResult fill(BrokerTarget target, PerfTestRunner perfTest, int messages) throws Exception {
+    private PerfTestResult fill(BrokerTarget target, PerfTestRunner perfTest, int messages)
+            throws Exception {
         return perfTest.run(
                 target,
                 messages / MIN_PER_SECOND,
@@ -77,7 +78,8 @@ record BacklogScenario(String name, int size, int perSecond) implements AmqpScen
                         Integer.toString(messages)));
     }
 
-    private PerfTestResult drain(BrokerTarget target, PerfTestRunner perfTest, int messages) throws Exception {
+    private PerfTestResult drain(BrokerTarget target, PerfTestRunner perfTest, int messages)
+            throws Exception {
         return perfTest.run(
                 target,
                 messages / MIN_PER_SECOND,

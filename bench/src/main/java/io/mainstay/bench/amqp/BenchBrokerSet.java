@@ -14,7 +14,8 @@ final class BenchBrokerSet implements AutoCloseable {
     /// production broker runs for months.
     private static final int WARM_UP_SECONDS = 30;
 
-    private static final AmqpLoadShape WARM_UP_SHAPE = new AmqpLoadShape(1_024, AmqpLoadShape.Layout.Q1, 1_000, 100);
+    private static final AmqpLoadShape WARM_UP_SHAPE =
+            new AmqpLoadShape(1_024, AmqpLoadShape.Layout.Q1, 1_000, 100);
 
     private final BrokerLaunchConfig launchConfig;
     private final List<String> collectors;
@@ -26,7 +27,9 @@ final class BenchBrokerSet implements AutoCloseable {
 
     /// @param collectors garbage collectors; one Mainstay node is started for each
     /// @param includeRabbitMq whether RabbitMQ is among the targets
-    BenchBrokerSet(BrokerLaunchConfig launchConfig, List<String> collectors, boolean includeRabbitMq) throws IOException {
+    BenchBrokerSet(
+            BrokerLaunchConfig launchConfig, List<String> collectors, boolean includeRabbitMq)
+            throws IOException {
         this.launchConfig = launchConfig;
         this.collectors = collectors;
         this.includeRabbitMq = includeRabbitMq;
@@ -46,7 +49,8 @@ final class BenchBrokerSet implements AutoCloseable {
                 String name = collectors.size() == 1 ? "Mainstay" : "Mainstay, " + collector;
                 BrokerProcess node =
                         MainstayBrokerProcess.start(
-                                launchConfig.withCollector(collector), workDirectory.resolve("mainstay-" + collector));
+                                launchConfig.withCollector(collector),
+                                workDirectory.resolve("mainstay-" + collector));
                 servers.add(node);
                 targets.add(new BrokerTarget(name, node, "classic"));
             }
@@ -62,11 +66,15 @@ final class BenchBrokerSet implements AutoCloseable {
     }
 
     /// Returns [#targets()] followed by the [NullBroker].
-    List<BrokerTarget> targetsWithFloor() throws IOException, InterruptedException, TimeoutException {
+    List<BrokerTarget> targetsWithFloor()
+            throws IOException, InterruptedException, TimeoutException {
         List<BrokerTarget> all = new ArrayList<>(targets());
         if (floor.isEmpty()) {
             BrokerProcess nullBroker =
-                    NullBrokerProcess.start(launchConfig.java(), launchConfig.heap(), workDirectory.resolve("null"));
+                    NullBrokerProcess.start(
+                            launchConfig.java(),
+                            launchConfig.heap(),
+                            workDirectory.resolve("null"));
             servers.add(nullBroker);
             floor.add(new BrokerTarget(BrokerTarget.FLOOR, nullBroker, "classic"));
             warmUp(floor);
@@ -78,7 +86,12 @@ final class BenchBrokerSet implements AutoCloseable {
     private void warmUp(List<BrokerTarget> cold)
             throws IOException, InterruptedException, TimeoutException {
         for (BrokerTarget target : cold) {
-            SteadyLoadScenario.runOnce(target, WARM_UP_SHAPE.queues(), WARM_UP_SHAPE.arguments(), perfTest(), WARM_UP_SECONDS);
+            SteadyLoadScenario.runOnce(
+                    target,
+                    WARM_UP_SHAPE.queues(),
+                    WARM_UP_SHAPE.arguments(),
+                    perfTest(),
+                    WARM_UP_SECONDS);
         }
     }
 

@@ -19,6 +19,7 @@ record BrokerLaunchConfig(
         List<String> flags) {
 
     BrokerLaunchConfig withCollector(String newCollector) {
-        return new BrokerLaunchConfig(java, serverClasspath, loadClasspath, heap, newCollector, flags);
+        return new BrokerLaunchConfig(
+                java, serverClasspath, loadClasspath, heap, newCollector, flags);
     }
 }

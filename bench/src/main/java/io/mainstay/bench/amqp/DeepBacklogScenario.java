@@ -70,9 +70,11 @@ final class DeepBacklogScenario implements AmqpScenario {
         }
     }
 
-    private static void consume(RestartableBenchNode node, long messages, String label) throws IOException {
+    private static void consume(RestartableBenchNode node, long messages, String label)
+            throws IOException {
         try (BulkAmqpConnection connection = BulkAmqpConnection.open(node.port())) {
-            connection.consume(QUEUE, messages, PREFETCH, new ProgressReporter(node, messages, label));
+            connection.consume(
+                    QUEUE, messages, PREFETCH, new ProgressReporter(node, messages, label));
         }
     }
 
@@ -87,7 +89,8 @@ final class DeepBacklogScenario implements AmqpScenario {
         private double cpu;
         private long lastCount;
 
-        ProgressReporter(RestartableBenchNode node, long messages, String label) throws IOException {
+        ProgressReporter(RestartableBenchNode node, long messages, String label)
+                throws IOException {
             this.node = node;
             this.step = Math.max(1, messages / STEPS);
             this.label = label;
@@ -105,7 +108,10 @@ final class DeepBacklogScenario implements AmqpScenario {
                 cpuPerMillion[stepsReported] = (cpuNow - cpu) * 1e6 / (done - lastCount);
                 System.out.printf(
                         "%-20s %,12d  %,9.0f/s  %6.1f CPU-s per million%n",
-                        label, done, (done - lastCount) * 1e9 / (now - lastNanos), cpuPerMillion[stepsReported]);
+                        label,
+                        done,
+                        (done - lastCount) * 1e9 / (now - lastNanos),
+                        cpuPerMillion[stepsReported]);
                 cpu = cpuNow;
                 lastNanos = now;
                 lastCount = done;

@@ -175,7 +175,8 @@ final class DelayedMessageScenario implements AmqpScenario {
                         body);
             }
             if (!permits.tryAcquire(WINDOW, TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
-                throw new IllegalStateException("Timed out waiting for the last publisher confirms");
+                throw new IllegalStateException(
+                        "Timed out waiting for the last publisher confirms");
             }
         }
 

@@ -62,7 +62,9 @@ final class LatencySpikeTracker {
                         .collect(Collectors.joining(", "));
         return "%d times over %d ms%s"
                 .formatted(
-                        spikes.size(), THRESHOLD_MICROS / 1_000, worst.isEmpty() ? "" : ": " + worst);
+                        spikes.size(),
+                        THRESHOLD_MICROS / 1_000,
+                        worst.isEmpty() ? "" : ": " + worst);
     }
 
     private String describe(Spike spike) {

@@ -46,7 +46,11 @@ record MainstayBrokerProcess(int port, String httpUrl, Process process) implemen
         Files.createDirectories(directory);
         Files.deleteIfExists(readyFile);
         List<String> command =
-                new ArrayList<>(jvmCommand(launchConfig.java(), launchConfig.heap(), launchConfig.collector()));
+                new ArrayList<>(
+                        jvmCommand(
+                                launchConfig.java(),
+                                launchConfig.heap(),
+                                launchConfig.collector()));
         command.addAll(BenchJvmFlags.forAllServers());
         command.addAll(BenchJvmFlags.forNode());
         command.addAll(launchConfig.flags());

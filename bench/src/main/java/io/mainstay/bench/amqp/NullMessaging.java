@@ -13,9 +13,9 @@ import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.topology.command.TopologyCommand;
+import io.mainstay.messaging.topology.command.TopologyCommand.ApplyChange;
 import io.mainstay.messaging.topology.command.TopologyCommand.Boot;
 import io.mainstay.messaging.topology.command.TopologyCommand.ConnectionClosed;
-import io.mainstay.messaging.topology.command.TopologyCommand.ApplyChange;
 import io.mainstay.messaging.topology.state.TopologyMachine;
 
 import org.jspecify.annotations.Nullable;
@@ -50,7 +50,9 @@ final class NullMessaging implements Messaging, Topology, ClientConnections {
 
     NullQueue queue(QueueView view) {
         NullQueue existing = queues.get(view.id());
-        return existing == null ? queues.computeIfAbsent(view.id(), id -> new NullQueue(view)) : existing;
+        return existing == null
+                ? queues.computeIfAbsent(view.id(), id -> new NullQueue(view))
+                : existing;
     }
 
     @Override

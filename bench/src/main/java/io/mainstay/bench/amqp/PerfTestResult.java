@@ -34,11 +34,14 @@ record PerfTestResult(
             Pattern.compile("confirm latency min/median/75th/95th/99th ([0-9/]+) µs");
 
     /// @param messageCount the number of messages if the load had a fixed count, otherwise 0
-    static PerfTestResult parse(String output, int messageCount, BrokerUsage used, long residentKiB) throws IOException {
+    static PerfTestResult parse(String output, int messageCount, BrokerUsage used, long residentKiB)
+            throws IOException {
         double sent = lastMatch(SENT, output);
         double received = lastMatch(RECEIVED, output);
         return new PerfTestResult(
-                messageCount == 0 ? throughput(sent, received) * lastMatch(TIME, output) : messageCount,
+                messageCount == 0
+                        ? throughput(sent, received) * lastMatch(TIME, output)
+                        : messageCount,
                 sent,
                 received,
                 percentiles(LATENCY, output),

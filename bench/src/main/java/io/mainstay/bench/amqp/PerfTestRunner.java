@@ -19,7 +19,8 @@ record PerfTestRunner(String java, String classpath) {
     ///
     /// @param maxSeconds the time within which PerfTest is expected to exit
     /// @param messageCount the number of messages after which it exits; 0 if the load is time-based
-    PerfTestResult run(BrokerTarget target, int maxSeconds, int messageCount, List<String> arguments)
+    PerfTestResult run(
+            BrokerTarget target, int maxSeconds, int messageCount, List<String> arguments)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
         command.addAll(List.of(java, "-Xmx768m", "-XX:+UseSerialGC"));

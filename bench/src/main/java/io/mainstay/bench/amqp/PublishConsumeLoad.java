@@ -32,7 +32,8 @@ final class PublishConsumeLoad implements AutoCloseable {
     private Thread publisher = new Thread();
 
     /// @param perSecond the publish rate; 0 for as fast as the window allows
-    PublishConsumeLoad(String queue, int publisherPort, int consumerPort, double perSecond) throws Exception {
+    PublishConsumeLoad(String queue, int publisherPort, int consumerPort, double perSecond)
+            throws Exception {
         this.queue = queue;
         this.perSecond = perSecond;
         this.publisherConnection = connect(publisherPort);
@@ -108,7 +109,8 @@ final class PublishConsumeLoad implements AutoCloseable {
         }
         if (!confirmed || delivered.get() < sent) {
             throw new IOException(
-                    "Timed out waiting for confirms or deliveries on queue %s: %,d of %,d messages delivered".formatted(queue, delivered.get(), sent));
+                    "Timed out waiting for confirms or deliveries on queue %s: %,d of %,d messages delivered"
+                            .formatted(queue, delivered.get(), sent));
         }
         return sent;
     }

@@ -20,16 +20,19 @@ final class PublishOnlyScenario implements AmqpScenario {
 
     @Override
     public void run(BenchBrokerSet brokers, Plan plan) throws Exception {
-        AmqpResultTable.printHeader("publish: 1 KiB, persistent, confirmed, one queue, no consumer");
+        AmqpResultTable.printHeader(
+                "publish: 1 KiB, persistent, confirmed, one queue, no consumer");
         List<BrokerTarget> targets = brokers.targets();
         List<List<PerfTestResult>> all =
                 SteadyLoadScenario.measure(
                         List.of("bench"),
-                        AmqpLoadShape.singleQueueArguments(SIZE, WINDOW, WINDOW, "--consumers", "0"),
+                        AmqpLoadShape.singleQueueArguments(
+                                SIZE, WINDOW, WINDOW, "--consumers", "0"),
                         targets,
                         brokers.perfTest(),
                         plan);
         AmqpResultTable.printRows("window 1000", targets, all);
-        AmqpResultTable.printRatios(targets, all, new RawAppendBaseline(brokers.scratchFile()).perSecond(SIZE, WINDOW));
+        AmqpResultTable.printRatios(
+                targets, all, new RawAppendBaseline(brokers.scratchFile()).perSecond(SIZE, WINDOW));
     }
 }

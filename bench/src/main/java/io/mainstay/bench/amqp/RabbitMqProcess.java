@@ -54,16 +54,19 @@ record RabbitMqProcess(int port, Process process, int epmdPort) implements Broke
             // Each server lists only the servers that already run. A server that waits for others
             // never becomes ready.
             members.append("cluster_formation.classic_config.nodes.%d = %s%n".formatted(i, node));
-            servers.add(start(directory.resolve("" + port), port, epmdPort, node, members.toString()));
+            servers.add(
+                    start(directory.resolve("" + port), port, epmdPort, node, members.toString()));
         }
         return servers;
     }
 
-    private static RabbitMqProcess start(Path directory, int port, int epmdPort, String node, String extraConfig)
+    private static RabbitMqProcess start(
+            Path directory, int port, int epmdPort, String node, String extraConfig)
             throws IOException, InterruptedException {
         Files.createDirectories(directory);
         Files.writeString(
-                directory.resolve("rabbitmq.conf"), "disk_free_limit.absolute = 200MB\n" + extraConfig);
+                directory.resolve("rabbitmq.conf"),
+                "disk_free_limit.absolute = 200MB\n" + extraConfig);
         Files.writeString(directory.resolve("enabled_plugins"), "[].\n");
         Files.writeString(directory.resolve("env.conf"), "");
         Map<String, String> settings = new TreeMap<>();
@@ -75,7 +78,8 @@ record RabbitMqProcess(int port, Process process, int epmdPort) implements Broke
         settings.put("RABBITMQ_NODENAME", node);
         settings.put("RABBITMQ_MNESIA_BASE", directory.resolve("mnesia").toString());
         settings.put("RABBITMQ_LOG_BASE", directory.resolve("log").toString());
-        settings.put("RABBITMQ_ENABLED_PLUGINS_FILE", directory.resolve("enabled_plugins").toString());
+        settings.put(
+                "RABBITMQ_ENABLED_PLUGINS_FILE", directory.resolve("enabled_plugins").toString());
         settings.put("RABBITMQ_CONFIG_FILE", directory.resolve("rabbitmq").toString());
         settings.put("RABBITMQ_CONF_ENV_FILE", directory.resolve("env.conf").toString());
         settings.put(
@@ -127,7 +131,9 @@ record RabbitMqProcess(int port, Process process, int epmdPort) implements Broke
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            System.out.println("Failed to stop RabbitMQ's port mapper (epmd), which may still be running: " + e.getMessage());
+            System.out.println(
+                    "Failed to stop RabbitMQ's port mapper (epmd), which may still be running: "
+                            + e.getMessage());
         }
     }
 }

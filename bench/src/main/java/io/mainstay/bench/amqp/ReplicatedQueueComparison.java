@@ -13,7 +13,8 @@ import java.util.function.DoubleSupplier;
 /// @param rounds number of rounds per cluster
 /// @param seconds duration of each load
 /// @param nodeOnly whether to skip RabbitMQ
-public record ReplicatedQueueComparison(Path workDirectory, int rounds, int seconds, boolean nodeOnly) {
+public record ReplicatedQueueComparison(
+        Path workDirectory, int rounds, int seconds, boolean nodeOnly) {
 
     private static final int CLUSTER_SIZE = 3;
 
@@ -34,7 +35,10 @@ public record ReplicatedQueueComparison(Path workDirectory, int rounds, int seco
             return;
         }
         List<RabbitMqProcess> rabbits =
-                nodeOnly ? List.of() : RabbitMqProcess.startCluster(CLUSTER_SIZE, workDirectory.resolve("rabbits"));
+                nodeOnly
+                        ? List.of()
+                        : RabbitMqProcess.startCluster(
+                                CLUSTER_SIZE, workDirectory.resolve("rabbits"));
         try {
             List<Cluster> clusters = new ArrayList<>();
             clusters.add(new Cluster("Mainstay", ports, cpuSeconds));
@@ -59,7 +63,8 @@ public record ReplicatedQueueComparison(Path workDirectory, int rounds, int seco
             try {
                 sum += rabbit.cpuSeconds();
             } catch (IOException e) {
-                throw new java.io.UncheckedIOException("Cannot read the CPU time of a RabbitMQ node; its process has exited", e);
+                throw new java.io.UncheckedIOException(
+                        "Cannot read the CPU time of a RabbitMQ node; its process has exited", e);
             }
         }
         return sum;

@@ -28,7 +28,8 @@ final class RestartableBenchNode implements AutoCloseable {
         }
     }
 
-    RestartableBenchNode(BrokerLaunchConfig launchConfig, Path directory) throws IOException, InterruptedException {
+    RestartableBenchNode(BrokerLaunchConfig launchConfig, Path directory)
+            throws IOException, InterruptedException {
         this.launchConfig = launchConfig;
         this.directory = directory;
         long startNanos = System.nanoTime();

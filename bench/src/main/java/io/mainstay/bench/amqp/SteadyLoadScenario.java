@@ -9,7 +9,8 @@ import java.util.concurrent.TimeoutException;
 ///
 /// @param floor whether to include the null broker in all loads, not only in those with large
 ///     bodies
-record SteadyLoadScenario(String name, List<AmqpLoadShape> shapes, boolean floor) implements AmqpScenario {
+record SteadyLoadScenario(String name, List<AmqpLoadShape> shapes, boolean floor)
+        implements AmqpScenario {
 
     /// Body size at which a broker spends most of its time copying.
     private static final int LARGE_BYTES = 65_536;
@@ -46,7 +47,8 @@ record SteadyLoadScenario(String name, List<AmqpLoadShape> shapes, boolean floor
         AmqpResultTable.printHeader(name + ": persistent, confirmed; size/queues/window/prefetch");
         RawAppendBaseline raw = new RawAppendBaseline(brokers.scratchFile());
         for (AmqpLoadShape shape : shapes) {
-            List<BrokerTarget> targets = includesFloor(shape) ? brokers.targetsWithFloor() : brokers.targets();
+            List<BrokerTarget> targets =
+                    includesFloor(shape) ? brokers.targetsWithFloor() : brokers.targets();
             List<List<PerfTestResult>> all =
                     measure(shape.queues(), shape.arguments(), targets, brokers.perfTest(), plan);
             AmqpResultTable.printRows(shape.name(), targets, all);
@@ -72,14 +74,19 @@ record SteadyLoadScenario(String name, List<AmqpLoadShape> shapes, boolean floor
         }
         for (int round = 0; round < plan.rounds(); round++) {
             for (int i = 0; i < targets.size(); i++) {
-                all.get(i).add(runOnce(targets.get(i), queues, arguments, perfTest, plan.seconds()));
+                all.get(i)
+                        .add(runOnce(targets.get(i), queues, arguments, perfTest, plan.seconds()));
             }
         }
         return all;
     }
 
     static PerfTestResult runOnce(
-            BrokerTarget target, List<String> queues, List<String> arguments, PerfTestRunner perfTest, int seconds)
+            BrokerTarget target,
+            List<String> queues,
+            List<String> arguments,
+            PerfTestRunner perfTest,
+            int seconds)
             throws IOException, InterruptedException, TimeoutException {
         List<String> timed = new ArrayList<>(arguments);
         timed.addAll(List.of("--time", Integer.toString(seconds)));

@@ -55,16 +55,19 @@ final class TrickleScenario implements AmqpScenario {
                 node.diskBytes() >> 20);
     }
 
-    private static void publish(RestartableBenchNode node, long messagesPerPublisher) throws Exception {
+    private static void publish(RestartableBenchNode node, long messagesPerPublisher)
+            throws Exception {
         try (ExecutorService publishers = Executors.newFixedThreadPool(PUBLISHERS)) {
             List<Callable<Boolean>> tasks = new ArrayList<>();
             for (int i = 0; i < PUBLISHERS; i++) {
                 String queue = "trickle-" + i;
                 tasks.add(
                         () -> {
-                            try (BulkAmqpConnection connection = BulkAmqpConnection.open(node.port())) {
+                            try (BulkAmqpConnection connection =
+                                    BulkAmqpConnection.open(node.port())) {
                                 connection.declare(queue);
-                                connection.publish(queue, SIZE, messagesPerPublisher, 1, confirmed -> {});
+                                connection.publish(
+                                        queue, SIZE, messagesPerPublisher, 1, confirmed -> {});
                             }
                             return true;
                         });

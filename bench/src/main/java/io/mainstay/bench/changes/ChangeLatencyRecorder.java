@@ -54,7 +54,8 @@ public final class ChangeLatencyRecorder {
     }
 
     /// Registers an instance and cancels it in the next step.
-    private void measureRegisterAndCancel(DiscoveryDriver discovery, int rounds, long maxNanos, boolean recorded)
+    private void measureRegisterAndCancel(
+            DiscoveryDriver discovery, int rounds, long maxNanos, boolean recorded)
             throws Exception {
         long end = System.nanoTime() + 2 * maxNanos;
         for (int i = 0; i < rounds && System.nanoTime() < end; i++) {
@@ -103,7 +104,8 @@ public final class ChangeLatencyRecorder {
         return timer;
     }
 
-    private void awaitAndRecord(Change change, PropagationTimer timer, long startNanos, boolean recorded)
+    private void awaitAndRecord(
+            Change change, PropagationTimer timer, long startNanos, boolean recorded)
             throws IOException, InterruptedException {
         awaitAllSubscribers(timer);
         if (timer.firstSeenNanos() < startNanos) {
@@ -119,9 +121,11 @@ public final class ChangeLatencyRecorder {
         histogram.recordValue(nanos / 1_000);
     }
 
-    private static void awaitAllSubscribers(PropagationTimer timer) throws IOException, InterruptedException {
+    private static void awaitAllSubscribers(PropagationTimer timer)
+            throws IOException, InterruptedException {
         if (!timer.await(TIMEOUT_NANOS)) {
-            throw new IOException("Not all subscribers saw the change of " + timer.id() + " within 60 s");
+            throw new IOException(
+                    "Not all subscribers saw the change of " + timer.id() + " within 60 s");
         }
     }
 }

@@ -39,7 +39,8 @@ final class KillableZooKeeperSession implements AutoCloseable {
                         path, data, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL.toFlag()));
         byte[] response = receive();
         // Reply header: xid (4 bytes), zxid (8), error code (4).
-        if (response.length < 16 || (response[12] | response[13] | response[14] | response[15]) != 0) {
+        if (response.length < 16
+                || (response[12] | response[13] | response[14] | response[15]) != 0) {
             throw new IOException("ZooKeeper failed to create " + path);
         }
     }

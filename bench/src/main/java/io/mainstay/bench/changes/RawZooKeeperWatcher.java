@@ -27,7 +27,8 @@ final class RawZooKeeperWatcher implements AutoCloseable {
     private final int subscriberId;
     private final CountDownLatch connected = new CountDownLatch(1);
 
-    RawZooKeeperWatcher(int port, String path, ChangeListener listener, int subscriberId) throws Exception {
+    RawZooKeeperWatcher(int port, String path, ChangeListener listener, int subscriberId)
+            throws Exception {
         this.path = path;
         this.listener = listener;
         this.subscriberId = subscriberId;

@@ -1,8 +1,8 @@
 package io.mainstay.bench.changes;
 
 import io.mainstay.bench.stream.BenchRegisterFrames;
-import io.mainstay.bench.stream.RegistryStreamConnection;
 import io.mainstay.bench.stream.ConnectionPoller;
+import io.mainstay.bench.stream.RegistryStreamConnection;
 import io.mainstay.registry.v1.Cancel;
 import io.mainstay.registry.v1.ClientFrame;
 import io.mainstay.registry.v1.Drain;
@@ -87,7 +87,8 @@ public final class RollingRestartDriver implements AutoCloseable {
         return views.stream().allMatch(view -> view.revision() >= lastRevision);
     }
 
-    private RegistryStreamConnection openStream(RegistryStreamConnection.Listener listener) throws IOException {
+    private RegistryStreamConnection openStream(RegistryStreamConnection.Listener listener)
+            throws IOException {
         return loop.add(
                 new RegistryStreamConnection(
                         port,
@@ -109,7 +110,8 @@ public final class RollingRestartDriver implements AutoCloseable {
         return connection;
     }
 
-    private void onFrame(RegistryStreamConnection connection, ServerFrame frame) throws IOException {
+    private void onFrame(RegistryStreamConnection connection, ServerFrame frame)
+            throws IOException {
         if (!frame.hasResult()) {
             return;
         }
@@ -137,7 +139,8 @@ public final class RollingRestartDriver implements AutoCloseable {
         while (!condition.isMet()) {
             loop.poll(1);
             if (System.nanoTime() > deadline) {
-                throw new IOException("Timed out after 60 s waiting for the %s".formatted(description));
+                throw new IOException(
+                        "Timed out after 60 s waiting for the %s".formatted(description));
             }
         }
     }
@@ -156,7 +159,8 @@ public final class RollingRestartDriver implements AutoCloseable {
         while (replacing < instances) {
             long now = System.nanoTime() - start;
             for (; draining < instances && now >= draining * spacing; draining++) {
-                instanceStreams.get(draining)
+                instanceStreams
+                        .get(draining)
                         .send(
                                 ClientFrame.newBuilder()
                                         .setDrain(Drain.newBuilder().setRequestId(DRAIN)));
@@ -166,7 +170,9 @@ public final class RollingRestartDriver implements AutoCloseable {
                     cancelling++) {
                 instanceStreams.get(cancelling).send(cancelFrame(cancelling));
             }
-            for (; replacing < cancelled && now >= replacing * spacing + 2 * STEP_NANOS; replacing++) {
+            for (;
+                    replacing < cancelled && now >= replacing * spacing + 2 * STEP_NANOS;
+                    replacing++) {
                 instanceStreams.set(replacing, startInstance(replacing, "new"));
             }
             loop.poll(1);

@@ -1,8 +1,8 @@
 package io.mainstay.bench.changes;
 
 import io.mainstay.bench.stream.BenchRegisterFrames;
-import io.mainstay.bench.stream.RegistryStreamConnection;
 import io.mainstay.bench.stream.ConnectionPoller;
+import io.mainstay.bench.stream.RegistryStreamConnection;
 import io.mainstay.registry.v1.Cancel;
 import io.mainstay.registry.v1.ClientFrame;
 import io.mainstay.registry.v1.Hello;
@@ -61,17 +61,22 @@ public final class StreamDiscoveryDriver implements DiscoveryDriver {
         subscriberStreams = new RegistryStreamConnection[subscribers];
         for (int i = 0; i < subscribers; i++) {
             int subscriber = i;
-            subscriberStreams[i] = openStream(3_600_000, (connection, frame) -> onSubscriberFrame(subscriber, frame));
+            subscriberStreams[i] =
+                    openStream(
+                            3_600_000, (connection, frame) -> onSubscriberFrame(subscriber, frame));
             subscriberStreams[i].send(
                     ClientFrame.newBuilder()
                             .setSubscribe(Subscribe.newBuilder().setService(service)));
         }
         if (!initialLists.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-            throw new IOException(initialLists.getCount() + " subscribers did not receive the initial instance list within 60 s");
+            throw new IOException(
+                    initialLists.getCount()
+                            + " subscribers did not receive the initial instance list within 60 s");
         }
     }
 
-    private RegistryStreamConnection openStream(int lease, RegistryStreamConnection.Listener listener) throws IOException {
+    private RegistryStreamConnection openStream(
+            int lease, RegistryStreamConnection.Listener listener) throws IOException {
         return loop.add(
                 new RegistryStreamConnection(
                         port,
@@ -113,7 +118,8 @@ public final class StreamDiscoveryDriver implements DiscoveryDriver {
         }
     }
 
-    private void onInstanceFrame(RegistryStreamConnection connection, ServerFrame frame) throws IOException {
+    private void onInstanceFrame(RegistryStreamConnection connection, ServerFrame frame)
+            throws IOException {
         if (!frame.hasResult()) {
             return;
         }
@@ -128,12 +134,14 @@ public final class StreamDiscoveryDriver implements DiscoveryDriver {
 
     /// Registers an instance over `connection` and waits for the result. Returns the time just
     /// before the request was sent.
-    private long register(RegistryStreamConnection connection, String id) throws IOException, InterruptedException {
+    private long register(RegistryStreamConnection connection, String id)
+            throws IOException, InterruptedException {
         long requestId = requestIds.incrementAndGet();
         return sendAndAwait(requestId, connection, BenchRegisterFrames.of(service, id, requestId));
     }
 
-    private long sendAndAwait(long requestId, RegistryStreamConnection connection, ClientFrame.Builder frame)
+    private long sendAndAwait(
+            long requestId, RegistryStreamConnection connection, ClientFrame.Builder frame)
             throws IOException, InterruptedException {
         CountDownLatch done = new CountDownLatch(1);
         pendingRequests.put(requestId, done);

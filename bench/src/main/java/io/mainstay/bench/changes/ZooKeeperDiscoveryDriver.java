@@ -47,7 +47,8 @@ public final class ZooKeeperDiscoveryDriver implements DiscoveryDriver {
 
     /// @param sessionMs the timeout of the sessions that are killed
     /// @param raw whether the subscribers are [RawZooKeeperWatcher]s
-    public ZooKeeperDiscoveryDriver(int port, String service, int subscribers, int sessionMs, boolean raw)
+    public ZooKeeperDiscoveryDriver(
+            int port, String service, int subscribers, int sessionMs, boolean raw)
             throws Exception {
         this.port = port;
         this.service = service;
@@ -62,7 +63,8 @@ public final class ZooKeeperDiscoveryDriver implements DiscoveryDriver {
             int subscriber = i;
             watchers.add(
                     raw
-                            ? new RawZooKeeperWatcher(port, BASE + "/" + service, this::report, subscriber)
+                            ? new RawZooKeeperWatcher(
+                                    port, BASE + "/" + service, this::report, subscriber)
                             : startCachingSubscriber(subscriber));
         }
     }
@@ -78,7 +80,8 @@ public final class ZooKeeperDiscoveryDriver implements DiscoveryDriver {
         return curator;
     }
 
-    private static ServiceDiscovery<Void> startDiscovery(CuratorFramework curator) throws Exception {
+    private static ServiceDiscovery<Void> startDiscovery(CuratorFramework curator)
+            throws Exception {
         ServiceDiscovery<Void> discovery =
                 ServiceDiscoveryBuilder.builder(Void.class).client(curator).basePath(BASE).build();
         discovery.start();
@@ -98,7 +101,8 @@ public final class ZooKeeperDiscoveryDriver implements DiscoveryDriver {
     /// listener.
     private AutoCloseable startCachingSubscriber(int subscriber) throws Exception {
         CuratorFramework curator = startCurator(LONG_SESSION_MS);
-        ServiceCache<Void> cache = startDiscovery(curator).serviceCacheBuilder().name(service).build();
+        ServiceCache<Void> cache =
+                startDiscovery(curator).serviceCacheBuilder().name(service).build();
         Set<String> knownIds = new HashSet<>();
         cache.addListener(
                 new ServiceCacheListener() {

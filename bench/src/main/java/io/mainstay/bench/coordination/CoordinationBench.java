@@ -38,10 +38,14 @@ public final class CoordinationBench implements Callable<Integer> {
     @Option(names = "--bench-classpath", required = true, hidden = true)
     private String benchClasspath = "";
 
-    @Option(names = "--rounds", description = "Number of rounds per server (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--rounds",
+            description = "Number of rounds per server (default: ${DEFAULT-VALUE})")
     private int rounds = 3;
 
-    @Option(names = "--seconds", description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--seconds",
+            description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE})")
     private int seconds = 5;
 
     @Option(
@@ -86,7 +90,9 @@ public final class CoordinationBench implements Callable<Integer> {
             description = "Watcher counts to measure (default: ${DEFAULT-VALUE})")
     private List<Integer> watchers = List.of(100, 1_000, 10_000);
 
-    @Option(names = "--znodes", description = "Number of znodes in the large tree (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--znodes",
+            description = "Number of znodes in the large tree (default: ${DEFAULT-VALUE})")
     private int znodes = 1_000_000;
 
     @Override
@@ -119,8 +125,10 @@ public final class CoordinationBench implements Callable<Integer> {
         }
         List<String> operations = OPERATIONS.stream().filter(only::contains).toList();
         if (!operations.isEmpty() && bare) {
-            try (ServerProcess floor = startPeer("bare", SyncOnlyServer.class, workDirectory.resolve("bare"))) {
-                runOperations(Stream.concat(servers.stream(), Stream.of(floor)).toList(), operations);
+            try (ServerProcess floor =
+                    startPeer("bare", SyncOnlyServer.class, workDirectory.resolve("bare"))) {
+                runOperations(
+                        Stream.concat(servers.stream(), Stream.of(floor)).toList(), operations);
             }
         } else if (!operations.isEmpty()) {
             runOperations(servers, operations);
@@ -139,7 +147,8 @@ public final class CoordinationBench implements Callable<Integer> {
     private void runEnsembles(Path workDirectory) throws Exception {
         System.out.printf("%nthree servers%n");
         try (BenchEnsemble nodes = BenchEnsemble.ofNodes(java, serverClasspath, workDirectory);
-                BenchEnsemble zooKeepers = new ApacheZooKeeperEnsemble(java, benchClasspath, workDirectory)) {
+                BenchEnsemble zooKeepers =
+                        new ApacheZooKeeperEnsemble(java, benchClasspath, workDirectory)) {
             new EnsembleThroughputScenario(seconds, warmUp, rounds).run(List.of(nodes, zooKeepers));
             for (int round = 0; round < rounds; round++) {
                 ZooKeeperFailoverScenario.run(nodes);
@@ -148,7 +157,8 @@ public final class CoordinationBench implements Callable<Integer> {
         }
     }
 
-    private void runOperations(List<ServerProcess> servers, List<String> operations) throws Exception {
+    private void runOperations(List<ServerProcess> servers, List<String> operations)
+            throws Exception {
         System.out.printf(
                 "%-7s %7s %6s  %-9s %9s %12s %8s %8s %8s%n",
                 "what",
@@ -170,7 +180,10 @@ public final class CoordinationBench implements Callable<Integer> {
                     }
                     for (int round = 0; round < rounds; round++) {
                         for (ServerProcess server : servers) {
-                            measure(server, new ZnodeLoad(operation, count, window, seconds, bytes), medians);
+                            measure(
+                                    server,
+                                    new ZnodeLoad(operation, count, window, seconds, bytes),
+                                    medians);
                         }
                     }
                 }
@@ -198,7 +211,8 @@ public final class CoordinationBench implements Callable<Integer> {
         return ServerProcess.start(name, command, port, Path.of(data + ".log"));
     }
 
-    private static void measure(ServerProcess server, ZnodeLoad load, RoundMedians medians) throws Exception {
+    private static void measure(ServerProcess server, ZnodeLoad load, RoundMedians medians)
+            throws Exception {
         double before = server.cpuSeconds();
         ZnodeLoad.Result result = load.run(server.port());
         double cpuMicrosPerRequest = (server.cpuSeconds() - before) * 1e6 / result.requests();

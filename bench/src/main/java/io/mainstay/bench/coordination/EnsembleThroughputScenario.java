@@ -24,7 +24,8 @@ record EnsembleThroughputScenario(int seconds, int warmUp, int rounds) {
                         default -> 1;
                     };
             for (BenchEnsemble ensemble : ensembles) {
-                new ZnodeLoad(operation, CLIENTS, 1, warmUpFactor * warmUp).run(ensemble.port(ensemble.findLeader()));
+                new ZnodeLoad(operation, CLIENTS, 1, warmUpFactor * warmUp)
+                        .run(ensemble.port(ensemble.findLeader()));
             }
             for (int round = 0; round < rounds; round++) {
                 for (BenchEnsemble ensemble : ensembles) {
@@ -42,7 +43,10 @@ record EnsembleThroughputScenario(int seconds, int warmUp, int rounds) {
         double cpuMicrosPerRequest = (ensemble.cpuSeconds() - before) * 1e6 / result.requests();
         System.out.printf(
                 "%-9s %-7s %,9.0f ops/s %10.1f CPU us/op, summed over three servers%n",
-                ensemble.name(), operation, result.requests() / result.seconds(), cpuMicrosPerRequest);
+                ensemble.name(),
+                operation,
+                result.requests() / result.seconds(),
+                cpuMicrosPerRequest);
         return cpuMicrosPerRequest;
     }
 }

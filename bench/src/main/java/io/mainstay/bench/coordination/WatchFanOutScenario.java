@@ -47,8 +47,10 @@ record WatchFanOutScenario(List<Integer> counts, int rounds) {
             writer.create(path, new byte[0]);
             writer.flush();
             writer.readResponse();
-            Callable<RawZooKeeperClient> open = () -> new RawZooKeeperClient(server.port(), READ_BYTES);
-            for (Future<RawZooKeeperClient> future : pool.invokeAll(java.util.Collections.nCopies(count, open))) {
+            Callable<RawZooKeeperClient> open =
+                    () -> new RawZooKeeperClient(server.port(), READ_BYTES);
+            for (Future<RawZooKeeperClient> future :
+                    pool.invokeAll(java.util.Collections.nCopies(count, open))) {
                 watchers.add(future.get());
             }
             for (int round = -WARM_UP_ROUNDS; round < rounds; round++) {
@@ -57,7 +59,9 @@ record WatchFanOutScenario(List<Integer> counts, int rounds) {
                 double ms = measureRound(writer, path, watchers, pool);
                 double cpuMicrosPerWatcher = (server.cpuSeconds() - before) * 1e6 / count;
                 if (round >= 0) {
-                    System.out.printf("%-9s %,9d %14.1f %12.1f%n", server.name(), count, ms, cpuMicrosPerWatcher);
+                    System.out.printf(
+                            "%-9s %,9d %14.1f %12.1f%n",
+                            server.name(), count, ms, cpuMicrosPerWatcher);
                     medians.add("%,d watchers".formatted(count), server.name(), ms);
                 }
             }
@@ -68,7 +72,8 @@ record WatchFanOutScenario(List<Integer> counts, int rounds) {
         }
     }
 
-    private static void setWatch(ExecutorService threads, List<RawZooKeeperClient> sessions, String path)
+    private static void setWatch(
+            ExecutorService threads, List<RawZooKeeperClient> sessions, String path)
             throws Exception {
         List<Callable<Void>> tasks = new ArrayList<>();
         for (RawZooKeeperClient session : sessions) {
@@ -91,7 +96,10 @@ record WatchFanOutScenario(List<Integer> counts, int rounds) {
 
     /// Returns the milliseconds until the last watcher was notified.
     private static double measureRound(
-            RawZooKeeperClient writer, String path, List<RawZooKeeperClient> watchers, ExecutorService threads)
+            RawZooKeeperClient writer,
+            String path,
+            List<RawZooKeeperClient> watchers,
+            ExecutorService threads)
             throws Exception {
         try (WatchEventAwaiter events = new WatchEventAwaiter(watchers)) {
             Future<Long> change =

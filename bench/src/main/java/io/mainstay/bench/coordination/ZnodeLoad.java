@@ -81,7 +81,8 @@ record ZnodeLoad(String operation, int clients, int window, int seconds, int byt
         return Arrays.copyOf(micros, Math.min(count, micros.length));
     }
 
-    private void addRequest(RawZooKeeperClient session, String clientPath, byte[] data, int number) throws IOException {
+    private void addRequest(RawZooKeeperClient session, String clientPath, byte[] data, int number)
+            throws IOException {
         switch (operation) {
             case "create" -> session.create(clientPath + "/" + number, data);
             case "set" -> session.set(clientPath, data);

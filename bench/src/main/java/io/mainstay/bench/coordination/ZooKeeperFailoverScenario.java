@@ -38,7 +38,9 @@ final class ZooKeeperFailoverScenario {
                         })) {
             AtomicLong lastWriteNanos = new AtomicLong();
             AtomicLong longestGapNanos = new AtomicLong();
-            Thread writer = Thread.ofVirtual().start(() -> writeLoop(client, lastWriteNanos, longestGapNanos));
+            Thread writer =
+                    Thread.ofVirtual()
+                            .start(() -> writeLoop(client, lastWriteNanos, longestGapNanos));
             awaitWriteAfter(lastWriteNanos, System.nanoTime());
             Thread.sleep(QUIET_MS);
             longestGapNanos.set(0);
@@ -57,13 +59,15 @@ final class ZooKeeperFailoverScenario {
     }
 
     /// Waits for a write that was acknowledged after `since`.
-    private static void awaitWriteAfter(AtomicLong lastWriteNanos, long since) throws InterruptedException {
+    private static void awaitWriteAfter(AtomicLong lastWriteNanos, long since)
+            throws InterruptedException {
         while (lastWriteNanos.get() == 0 || lastWriteNanos.get() - since < 0) {
             Thread.sleep(PAUSE_MS);
         }
     }
 
-    private static void writeLoop(ZooKeeper client, AtomicLong lastWriteNanos, AtomicLong longestGapNanos) {
+    private static void writeLoop(
+            ZooKeeper client, AtomicLong lastWriteNanos, AtomicLong longestGapNanos) {
         String path = "/lost" + System.nanoTime();
         boolean created = false;
         while (!Thread.currentThread().isInterrupted()) {

@@ -44,10 +44,14 @@ public final class GatewayBench implements Callable<Integer> {
             description = "Route counts to measure (default: ${DEFAULT-VALUE})")
     private List<Integer> routes = List.of(1, 10_000);
 
-    @Option(names = "--rounds", description = "Number of rounds per gateway (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--rounds",
+            description = "Number of rounds per gateway (default: ${DEFAULT-VALUE})")
     private int rounds = 3;
 
-    @Option(names = "--seconds", description = "Duration of each load in seconds (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--seconds",
+            description = "Duration of each load in seconds (default: ${DEFAULT-VALUE})")
     private int seconds = 3;
 
     @Option(
@@ -80,7 +84,8 @@ public final class GatewayBench implements Callable<Integer> {
         return 0;
     }
 
-    private static BenchGatewayProcess startNginx(String name, int port, Path directory, String configuration)
+    private static BenchGatewayProcess startNginx(
+            String name, int port, Path directory, String configuration)
             throws IOException, InterruptedException {
         Path file = directory.resolve("nginx.conf");
         Files.writeString(file, configuration);
@@ -126,7 +131,11 @@ public final class GatewayBench implements Callable<Integer> {
         try {
             int nginxPort = BenchGatewayProcess.freePort();
             proxies.add(
-                    startNginx("nginx", nginxPort, runDirectory, GatewayBenchConfigs.nginx(runDirectory, nginxPort, service, count)));
+                    startNginx(
+                            "nginx",
+                            nginxPort,
+                            runDirectory,
+                            GatewayBenchConfigs.nginx(runDirectory, nginxPort, service, count)));
             proxies.add(startHaproxy(runDirectory, service, count));
             proxies.add(startNode(runDirectory, file));
             if (!withoutPeer) {
@@ -150,7 +159,8 @@ public final class GatewayBench implements Callable<Integer> {
         }
     }
 
-    private BenchGatewayProcess startNode(Path directory, Path routes) throws IOException, InterruptedException {
+    private BenchGatewayProcess startNode(Path directory, Path routes)
+            throws IOException, InterruptedException {
         int port = BenchGatewayProcess.freePort();
         List<String> command = jvmCommand(serverClasspath, "io.mainstay.server.Main");
         command.addAll(1, BenchJvmFlags.forNode());
@@ -171,12 +181,14 @@ public final class GatewayBench implements Callable<Integer> {
         return BenchGatewayProcess.start("Mainstay", port, directory.resolve("node.log"), command);
     }
 
-    private BenchGatewayProcess startSpringGateway(Path directory, Path routes) throws IOException, InterruptedException {
+    private BenchGatewayProcess startSpringGateway(Path directory, Path routes)
+            throws IOException, InterruptedException {
         int port = BenchGatewayProcess.freePort();
         List<String> command = jvmCommand(peerClasspath, "io.mainstay.peer.gateway.GatewayPeer");
         command.add("--server.port=" + port);
         command.add("--spring.config.additional-location=file:" + routes);
-        return BenchGatewayProcess.start("Spring Cloud Gateway", port, directory.resolve("peer.log"), command);
+        return BenchGatewayProcess.start(
+                "Spring Cloud Gateway", port, directory.resolve("peer.log"), command);
     }
 
     private static String runWrk(BenchGatewayProcess proxy, String path, int seconds)
@@ -196,7 +208,8 @@ public final class GatewayBench implements Callable<Integer> {
         return output;
     }
 
-    private void printResult(BenchGatewayProcess proxy, String path, double cpuSeconds, String output) {
+    private void printResult(
+            BenchGatewayProcess proxy, String path, double cpuSeconds, String output) {
         Matcher requests = REQUESTS.matcher(output);
         long count = requests.find() ? Long.parseLong(requests.group(1)) : 0;
         StringBuilder line = new StringBuilder();

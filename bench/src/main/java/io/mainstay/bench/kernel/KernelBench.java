@@ -32,15 +32,20 @@ public final class KernelBench implements Callable<Integer> {
             description = "Directory on the disk to measure (default: a new one in java.io.tmpdir)")
     private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
 
-    @Option(names = "--rounds", description = "Number of rounds per shape (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--rounds",
+            description = "Number of rounds per shape (default: ${DEFAULT-VALUE})")
     private int rounds = 3;
 
-    @Option(names = "--seconds", description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--seconds",
+            description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE})")
     private int seconds = 5;
 
     @Option(
             names = "--start-mib",
-            description = "Log size in MiB for the startup measurement; 0 skips it (default: ${DEFAULT-VALUE})")
+            description =
+                    "Log size in MiB for the startup measurement; 0 skips it (default: ${DEFAULT-VALUE})")
     private int startMib = 1024;
 
     @Option(names = "--only", description = "Measure only shapes whose name contains this string")
@@ -51,7 +56,8 @@ public final class KernelBench implements Callable<Integer> {
             negatable = true,
             defaultValue = "true",
             fallbackValue = "true",
-            description = "Also measure three voters in this process, connected over loopback (default: ${DEFAULT-VALUE})")
+            description =
+                    "Also measure three voters in this process, connected over loopback (default: ${DEFAULT-VALUE})")
     private boolean voters = true;
 
     private record CommandShape(String name, int payloadBytes, int inFlight, int groups) {}
@@ -69,7 +75,8 @@ public final class KernelBench implements Callable<Integer> {
         Path workDirectory = Files.createTempDirectory(directory, "mainstay-bench");
         try {
             try (RawDiskBaseline raw = new RawDiskBaseline(workDirectory.resolve("raw"));
-                    SingleVoterKernel kernel = new SingleVoterKernel(workDirectory.resolve("data"), 64L << 20)) {
+                    SingleVoterKernel kernel =
+                            new SingleVoterKernel(workDirectory.resolve("data"), 64L << 20)) {
                 System.out.printf(
                         "standalone and idle: %.2f %% of a core%n",
                         100 * SingleVoterKernel.idleCores(TimeUnit.SECONDS.toNanos(seconds)));
@@ -94,7 +101,8 @@ public final class KernelBench implements Callable<Integer> {
         kernel.run(64 * KIB, 32, 1, TimeUnit.SECONDS.toNanos(2), new Histogram(3));
     }
 
-    private void measureThroughput(RawDiskBaseline raw, SingleVoterKernel kernel) throws IOException, InterruptedException {
+    private void measureThroughput(RawDiskBaseline raw, SingleVoterKernel kernel)
+            throws IOException, InterruptedException {
         long nanos = TimeUnit.SECONDS.toNanos(seconds);
         System.out.printf(
                 "%-24s %9s %10s %9s %8s %9s %9s %14s%n",

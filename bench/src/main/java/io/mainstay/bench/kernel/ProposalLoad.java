@@ -2,8 +2,8 @@ package io.mainstay.bench.kernel;
 
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.Proposal;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 
 import org.HdrHistogram.Histogram;
@@ -56,8 +56,10 @@ final class ProposalLoad {
         window.acquire(inFlight);
         double seconds = (System.nanoTime() - start) / 1e9;
         if (failed.get() > 0) {
-            throw new IllegalStateException(failed + " commands were not applied, so the measurement is invalid");
+            throw new IllegalStateException(
+                    failed + " commands were not applied, so the measurement is invalid");
         }
-        return new ThroughputResult(proposed, payloadBytes, seconds, ThroughputResult.processCpuSeconds() - cpuBefore);
+        return new ThroughputResult(
+                proposed, payloadBytes, seconds, ThroughputResult.processCpuSeconds() - cpuBefore);
     }
 }

@@ -23,7 +23,8 @@ final class SingleVoterKernel implements AutoCloseable {
     private final RaftGroups groups;
 
     /// @param snapshotLogBytes see [RaftGroupsConfig]
-    SingleVoterKernel(Path directory, long snapshotLogBytes) throws IOException, InterruptedException {
+    SingleVoterKernel(Path directory, long snapshotLogBytes)
+            throws IOException, InterruptedException {
         Platform platform = RealPlatform.at(directory);
         journal = SegmentedJournal.open(JournalConfig.DEFAULT, platform);
         RaftGroupsConfig config =
@@ -40,7 +41,8 @@ final class SingleVoterKernel implements AutoCloseable {
     /// pending in total.
     ///
     /// @param latency receives each command's latency from proposal to outcome, in nanoseconds
-    ThroughputResult run(int payloadBytes, int inFlight, int groupCount, long nanos, Histogram latency)
+    ThroughputResult run(
+            int payloadBytes, int inFlight, int groupCount, long nanos, Histogram latency)
             throws InterruptedException {
         return ProposalLoad.run(
                 number -> groups.group(1 + (int) (number % groupCount)),
@@ -55,7 +57,8 @@ final class SingleVoterKernel implements AutoCloseable {
         double before = ThroughputResult.processCpuSeconds();
         long start = System.nanoTime();
         Thread.sleep(Duration.ofNanos(nanos));
-        return (ThroughputResult.processCpuSeconds() - before) / ((System.nanoTime() - start) / 1e9);
+        return (ThroughputResult.processCpuSeconds() - before)
+                / ((System.nanoTime() - start) / 1e9);
     }
 
     long journalBytes() {

@@ -24,7 +24,8 @@ record BenchServerSet(String name, List<ServerProcess> members) {
     }
 
     /// Starts all members at once, since none is ready before a majority runs.
-    static BenchServerSet start(int count, Starter starter) throws IOException, InterruptedException {
+    static BenchServerSet start(int count, Starter starter)
+            throws IOException, InterruptedException {
         List<Callable<ServerProcess>> starts =
                 IntStream.range(0, count)
                         .<Callable<ServerProcess>>mapToObj(i -> () -> starter.start(i))
@@ -59,7 +60,9 @@ record BenchServerSet(String name, List<ServerProcess> members) {
         return start(
                 count,
                 index -> {
-                    Path home = Files.createDirectories(workDirectory.resolve("mainstay-" + (index + 1)));
+                    Path home =
+                            Files.createDirectories(
+                                    workDirectory.resolve("mainstay-" + (index + 1)));
                     String[] cluster = {
                         "node.id=node-" + (index + 1),
                         "cluster.nodes=" + String.join(",", peers),
@@ -72,7 +75,8 @@ record BenchServerSet(String name, List<ServerProcess> members) {
     }
 
     String bootstrapServers() {
-        return String.join(",", members.stream().map(member -> "127.0.0.1:" + member.port()).toList());
+        return String.join(
+                ",", members.stream().map(member -> "127.0.0.1:" + member.port()).toList());
     }
 
     /// Returns the total CPU time of all members since they started.

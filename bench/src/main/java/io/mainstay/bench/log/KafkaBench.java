@@ -47,10 +47,14 @@ public final class KafkaBench implements Callable<Integer> {
     @Option(names = "--peer-classpath", required = true, hidden = true)
     private String peerClasspath = "";
 
-    @Option(names = "--rounds", description = "Number of rounds per server (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--rounds",
+            description = "Number of rounds per server (default: ${DEFAULT-VALUE})")
     private int rounds = 2;
 
-    @Option(names = "--seconds", description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--seconds",
+            description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE})")
     private int seconds = 8;
 
     @Option(
@@ -65,7 +69,9 @@ public final class KafkaBench implements Callable<Integer> {
             description = "Record sizes in bytes (default: ${DEFAULT-VALUE})")
     private List<Integer> sizes = List.of(100, RECORD_BYTES);
 
-    @Option(names = "--partitions", description = "Partitions per topic (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--partitions",
+            description = "Partitions per topic (default: ${DEFAULT-VALUE})")
     private int partitions = 6;
 
     @Option(
@@ -80,10 +86,15 @@ public final class KafkaBench implements Callable<Integer> {
             description = "Topic size in MiB for the catch-up scenario (default: ${DEFAULT-VALUE})")
     private int catchUpMib = 1_024;
 
-    @Option(names = "--many", description = "Number of partitions for the partitions scenario (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--many",
+            description =
+                    "Number of partitions for the partitions scenario (default: ${DEFAULT-VALUE})")
     private int manyPartitionCount = 10_000;
 
-    @Option(names = "--short", description = "Run a scaled-down version that takes about two minutes")
+    @Option(
+            names = "--short",
+            description = "Run a scaled-down version that takes about two minutes")
     private boolean isShort;
 
     @Option(names = "--node-only", description = "Skip the Kafka brokers")
@@ -123,14 +134,19 @@ public final class KafkaBench implements Callable<Integer> {
             System.out.println("Starting the servers; logs: " + workDirectory);
             servers.add(BenchServerSet.startNodes(java, serverClasspath, workDirectory, count));
             if (!baseline.isEmpty()) {
-                BenchServerSet other = BenchServerSet.startNodes(java, baseline, workDirectory.resolve("baseline"), count);
+                BenchServerSet other =
+                        BenchServerSet.startNodes(
+                                java, baseline, workDirectory.resolve("baseline"), count);
                 servers.add(new BenchServerSet("baseline", other.members()));
             }
             if (!nodeOnly) {
-                servers.add(KafkaBrokerLauncher.start(java, peerClasspath, workDirectory, count, false));
+                servers.add(
+                        KafkaBrokerLauncher.start(
+                                java, peerClasspath, workDirectory, count, false));
             }
             if (!nodeOnly && !noFlushing) {
-                servers.add(KafkaBrokerLauncher.start(java, peerClasspath, workDirectory, count, true));
+                servers.add(
+                        KafkaBrokerLauncher.start(java, peerClasspath, workDirectory, count, true));
             }
             List<KafkaLoadClient> clients = servers.stream().map(KafkaLoadClient::new).toList();
             for (KafkaLoadClient client : clients) {
@@ -212,7 +228,8 @@ public final class KafkaBench implements Callable<Integer> {
         if (only.contains("write")) {
             String topic = createTopic(client, partitions);
             LoadResult written =
-                    client.write(topic, partitions, size, seconds, Long.MAX_VALUE, DEFAULT_BATCH_BYTES);
+                    client.write(
+                            topic, partitions, size, seconds, Long.MAX_VALUE, DEFAULT_BATCH_BYTES);
             printResult("write", size, client, written, medians);
             printResult("read", size, client, readRepeatedly(client, topic), medians);
         }
@@ -221,7 +238,8 @@ public final class KafkaBench implements Callable<Integer> {
         }
     }
 
-    private LoadResult writeWhileReading(KafkaLoadClient client, int size, int durationSeconds) throws Exception {
+    private LoadResult writeWhileReading(KafkaLoadClient client, int size, int durationSeconds)
+            throws Exception {
         String topic = createTopic(client, partitions);
         return client.writeAndRead(topic, partitions, size, durationSeconds, DEFAULT_BATCH_BYTES);
     }
@@ -238,7 +256,11 @@ public final class KafkaBench implements Callable<Integer> {
     }
 
     private static void printResult(
-            String operation, int size, KafkaLoadClient client, LoadResult result, RoundMedians medians) {
+            String operation,
+            int size,
+            KafkaLoadClient client,
+            LoadResult result,
+            RoundMedians medians) {
         double perMillion = result.cpuSeconds() * 1e6 / result.records();
         medians.add("%s, %,d bytes".formatted(operation, size), client.server().name(), perMillion);
         System.out.printf(
@@ -251,7 +273,8 @@ public final class KafkaBench implements Callable<Integer> {
                 perMillion);
     }
 
-    private void measureCatchUp(List<KafkaLoadClient> clients, Path workDirectory) throws Exception {
+    private void measureCatchUp(List<KafkaLoadClient> clients, Path workDirectory)
+            throws Exception {
         long bytes = (long) catchUpMib << 20;
         System.out.printf(
                 "%na topic of %,d MiB, %,d partitions, batches of %,d bytes%n%-16s %12s %12s %12s %12s %12s %12s%n",
@@ -270,7 +293,12 @@ public final class KafkaBench implements Callable<Integer> {
             String topic = createTopic(client, partitions);
             LoadResult written =
                     client.write(
-                            topic, partitions, RECORD_BYTES, Integer.MAX_VALUE, bytes, LARGE_BATCH_BYTES);
+                            topic,
+                            partitions,
+                            RECORD_BYTES,
+                            Integer.MAX_VALUE,
+                            bytes,
+                            LARGE_BATCH_BYTES);
             for (int round = 0; round < rounds; round++) {
                 LoadResult read = readRepeatedly(client, topic);
                 // The raw reader fetches all partitions from one server, so it is skipped for a
@@ -292,7 +320,8 @@ public final class KafkaBench implements Callable<Integer> {
             }
         }
         System.out.printf(
-                "%-68s %12.1f%n", "the page cache", bytes / PageCacheBaseline.send(workDirectory, bytes) / 1e6);
+                "%-68s %12.1f%n",
+                "the page cache", bytes / PageCacheBaseline.send(workDirectory, bytes) / 1e6);
     }
 
     private void measureManyPartitions(List<KafkaLoadClient> clients) throws Exception {
@@ -316,7 +345,9 @@ public final class KafkaBench implements Callable<Integer> {
 
     /// @param totalPartitions the number of partitions on the server
     /// @param size the number of partitions in each topic that is used
-    private void measureSingleRecord(KafkaLoadClient client, int totalPartitions, List<String> all, int size) throws Exception {
+    private void measureSingleRecord(
+            KafkaLoadClient client, int totalPartitions, List<String> all, int size)
+            throws Exception {
         double cpu = client.server().cpuSeconds();
         long[] nanos = client.measureSingleRecordLatency(all, size, seconds);
         System.out.printf(

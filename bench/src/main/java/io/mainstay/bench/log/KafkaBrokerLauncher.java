@@ -16,14 +16,18 @@ final class KafkaBrokerLauncher {
     private KafkaBrokerLauncher() {}
 
     /// @param flushes whether the broker syncs each write before it acks, as a Mainstay node does
-    static BenchServerSet start(String java, String classpath, Path workDirectory, int count, boolean flushes)
+    static BenchServerSet start(
+            String java, String classpath, Path workDirectory, int count, boolean flushes)
             throws IOException, InterruptedException {
         List<Integer> controllerPorts = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             controllerPorts.add(ServerProcess.freePort());
         }
         return BenchServerSet.start(
-                count, index -> startMember(java, classpath, workDirectory, controllerPorts, index, flushes));
+                count,
+                index ->
+                        startMember(
+                                java, classpath, workDirectory, controllerPorts, index, flushes));
     }
 
     /// @param controllerPorts the controller port of each member
@@ -43,7 +47,8 @@ final class KafkaBrokerLauncher {
         String name = flushes ? "Kafka, flushing" : "Kafka";
         Path home =
                 Files.createDirectories(
-                        workDirectory.resolve((flushes ? "kafka-flushing-" : "kafka-") + (index + 1)));
+                        workDirectory.resolve(
+                                (flushes ? "kafka-flushing-" : "kafka-") + (index + 1)));
         Path settings = home.resolve("server.properties");
         Files.writeString(
                 settings,

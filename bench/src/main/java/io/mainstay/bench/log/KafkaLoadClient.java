@@ -73,7 +73,10 @@ record KafkaLoadClient(BenchServerSet server) {
             while (!hasReplicas(admin, count)) {
                 if (System.nanoTime() - deadline > 0) {
                     throw new IOException(
-                            server.name() + " did not reach " + count + " in-sync replicas within 3 minutes");
+                            server.name()
+                                    + " did not reach "
+                                    + count
+                                    + " in-sync replicas within 3 minutes");
                 }
                 Thread.sleep(POLL_TIMEOUT);
             }
@@ -83,11 +86,17 @@ record KafkaLoadClient(BenchServerSet server) {
     private static boolean hasReplicas(Admin admin, int count) throws InterruptedException {
         try {
             if (!admin.listTopics().names().get().contains(PROBE_TOPIC)) {
-                admin.createTopics(List.of(new NewTopic(PROBE_TOPIC, PROBE_PARTITIONS, (short) count)))
+                admin.createTopics(
+                                List.of(new NewTopic(PROBE_TOPIC, PROBE_PARTITIONS, (short) count)))
                         .all()
                         .get();
             }
-            return admin.describeTopics(List.of(PROBE_TOPIC)).allTopicNames().get().values().stream()
+            return admin
+                    .describeTopics(List.of(PROBE_TOPIC))
+                    .allTopicNames()
+                    .get()
+                    .values()
+                    .stream()
                     .flatMap(topic -> topic.partitions().stream())
                     .allMatch(partition -> partition.isr().size() == count);
         } catch (ExecutionException notYet) {
@@ -110,7 +119,8 @@ record KafkaLoadClient(BenchServerSet server) {
         try (KafkaProducer<byte[], byte[]> producer =
                 newProducer(Map.of("enable.idempotence", false))) {
             for (int i = 0; i < partitions; i++) {
-                producer.send(new ProducerRecord<>(topic, i, null, new byte[1]), failures::onCompletion);
+                producer.send(
+                        new ProducerRecord<>(topic, i, null, new byte[1]), failures::onCompletion);
             }
         }
         failures.throwIfAny(server, partitions);
@@ -120,7 +130,8 @@ record KafkaLoadClient(BenchServerSet server) {
     ///
     /// @param batchBytes the `batch.size`; above Kafka's default of 16 KiB, records linger for up
     ///     to 20 ms
-    LoadResult write(String topic, int partitions, int size, int seconds, long maxBytes, int batchBytes)
+    LoadResult write(
+            String topic, int partitions, int size, int seconds, long maxBytes, int batchBytes)
             throws IOException {
         SendFailures failures = new SendFailures();
         long records = 0;
@@ -158,7 +169,8 @@ record KafkaLoadClient(BenchServerSet server) {
                         () -> consumeUntil(topic, partitions, expectedRecords),
                         task -> Thread.ofPlatform().daemon().start(task));
         try {
-            LoadResult written = write(topic, partitions, size, seconds, Long.MAX_VALUE, batchBytes);
+            LoadResult written =
+                    write(topic, partitions, size, seconds, Long.MAX_VALUE, batchBytes);
             // Each partition already had one record.
             expectedRecords.set(written.records() + partitions);
             return resultSince(read.join() - partitions, written.bytes(), startNanos, cpu);
@@ -189,9 +201,13 @@ record KafkaLoadClient(BenchServerSet server) {
         return consumer;
     }
 
-    private LoadResult resultSince(long records, long bytes, long startNanos, double cpuBefore) throws IOException {
+    private LoadResult resultSince(long records, long bytes, long startNanos, double cpuBefore)
+            throws IOException {
         return new LoadResult(
-                records, bytes, (System.nanoTime() - startNanos) / 1e9, server.cpuSeconds() - cpuBefore);
+                records,
+                bytes,
+                (System.nanoTime() - startNanos) / 1e9,
+                server.cpuSeconds() - cpuBefore);
     }
 
     /// Reads a topic from its first record to its last.
@@ -219,7 +235,8 @@ record KafkaLoadClient(BenchServerSet server) {
     ///
     /// @param partitions the number of partitions per topic
     /// @return the latencies in nanoseconds, in ascending order
-    long[] measureSingleRecordLatency(List<String> topics, int partitions, int seconds) throws Exception {
+    long[] measureSingleRecordLatency(List<String> topics, int partitions, int seconds)
+            throws Exception {
         List<TopicPartition> all =
                 topics.stream()
                         .flatMap(
@@ -239,7 +256,9 @@ record KafkaLoadClient(BenchServerSet server) {
             consumer.seekToEnd(all);
             all.forEach(consumer::position);
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-            for (long startNanos = System.nanoTime(); startNanos < end; startNanos = System.nanoTime()) {
+            for (long startNanos = System.nanoTime();
+                    startNanos < end;
+                    startNanos = System.nanoTime()) {
                 // Use a large stride, so that many different partitions are hit.
                 TopicPartition at = all.get((int) (count * 7_919L % all.size()));
                 producer.send(

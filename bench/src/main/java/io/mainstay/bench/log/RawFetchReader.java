@@ -61,7 +61,8 @@ final class RawFetchReader {
                 more = false;
                 for (PartitionData partitionData :
                         fetch(socket, fetchRequest).responses().getFirst().partitions()) {
-                    FetchPartition partitionRequest = topic.partitions().get(partitionData.partitionIndex());
+                    FetchPartition partitionRequest =
+                            topic.partitions().get(partitionData.partitionIndex());
                     bytes += advance(partitionData, partitionRequest);
                     more |= partitionRequest.fetchOffset() < partitionData.highWatermark();
                 }
@@ -74,9 +75,11 @@ final class RawFetchReader {
 
     /// Advances the fetch offset of `partitionRequest` past the complete batches and returns their
     /// size in bytes.
-    private static long advance(PartitionData partitionData, FetchPartition partitionRequest) throws IOException {
+    private static long advance(PartitionData partitionData, FetchPartition partitionRequest)
+            throws IOException {
         if (partitionData.errorCode() != 0) {
-            throw new IOException("Fetch failed with Kafka error code " + partitionData.errorCode());
+            throw new IOException(
+                    "Fetch failed with Kafka error code " + partitionData.errorCode());
         }
         long bytes = 0;
         for (RecordBatch batch : FetchResponse.recordsOrFail(partitionData).batches()) {
@@ -90,7 +93,8 @@ final class RawFetchReader {
             throws IOException {
         ByteBuffer request =
                 new FetchRequest(fetchRequest, FETCH_VERSION)
-                        .serializeWithHeader(new RequestHeader(ApiKeys.FETCH, FETCH_VERSION, "bench", 0));
+                        .serializeWithHeader(
+                                new RequestHeader(ApiKeys.FETCH, FETCH_VERSION, "bench", 0));
         ByteBuffer frame = ByteBuffer.allocate(Integer.BYTES + request.remaining());
         socket.write(frame.putInt(request.remaining()).put(request).flip());
         ByteBuffer response = readFully(socket, readFully(socket, Integer.BYTES).getInt());

@@ -35,12 +35,12 @@ public record CpuSteal(long stolen, long requested) {
                         .limit(STEAL + 1)
                         .mapToLong(Long::parseLong)
                         .toArray();
-        return new CpuSteal(
-                ticks[STEAL], Arrays.stream(ticks).sum() - ticks[IDLE] - ticks[IOWAIT]);
+        return new CpuSteal(ticks[STEAL], Arrays.stream(ticks).sum() - ticks[IDLE] - ticks[IOWAIT]);
     }
 
     /// Returns the steal percentage since `before`, from 0 to 100.
     public long percentSince(CpuSteal before) {
-        return Math.round(100.0 * (stolen - before.stolen) / Math.max(1, requested - before.requested));
+        return Math.round(
+                100.0 * (stolen - before.stolen) / Math.max(1, requested - before.requested));
     }
 }

@@ -30,12 +30,15 @@ public final class RoundMedians {
         samples.forEach(
                 (measurement, servers) -> {
                     List<Double> reference = servers.values().iterator().next();
-                    servers.forEach((server, values) -> lines.add(formatLine(measurement, server, values, reference)));
+                    servers.forEach(
+                            (server, values) ->
+                                    lines.add(formatLine(measurement, server, values, reference)));
                 });
         return lines;
     }
 
-    private static String formatLine(String measurement, String server, List<Double> values, List<Double> reference) {
+    private static String formatLine(
+            String measurement, String server, List<Double> values, List<Double> reference) {
         List<Double> ratios = new ArrayList<>();
         for (int i = 0; i < Math.min(values.size(), reference.size()); i++) {
             ratios.add(values.get(i) / reference.get(i));

@@ -42,7 +42,11 @@ final class ChangePropagationScenario implements RegistryScenario {
     /// @param changes the number of changes of each kind, per subscriber count
     /// @param subscriberCounts the subscriber counts to measure
     ChangePropagationScenario(
-            String java, String benchClasspath, Path workDirectory, int changes, List<Integer> subscriberCounts) {
+            String java,
+            String benchClasspath,
+            Path workDirectory,
+            int changes,
+            List<Integer> subscriberCounts) {
         this.java = java;
         this.benchClasspath = benchClasspath;
         this.workDirectory = workDirectory;
@@ -63,7 +67,8 @@ final class ChangePropagationScenario implements RegistryScenario {
                 changes, rounds, LEASE_MS);
         Path data = Files.createDirectories(workDirectory.resolve("zookeeper"));
         try (RegistryTarget zooKeeper =
-                RegistryTarget.startZooKeeper(java, benchClasspath, data, workDirectory.resolve("zookeeper.log"))) {
+                RegistryTarget.startZooKeeper(
+                        java, benchClasspath, data, workDirectory.resolve("zookeeper.log"))) {
             for (int subscribers : subscriberCounts) {
                 Map<String, ChangeLatencyRecorder> recorders = new LinkedHashMap<>();
                 for (int round = 0; round < rounds; round++) {
@@ -78,13 +83,18 @@ final class ChangePropagationScenario implements RegistryScenario {
     }
 
     private void runRound(
-            Map<String, ChangeLatencyRecorder> recorders, RegistryTarget target, int subscribers, int rounds, int round)
+            Map<String, ChangeLatencyRecorder> recorders,
+            RegistryTarget target,
+            int subscribers,
+            int rounds,
+            int round)
             throws Exception {
         String service = "CHANGES-" + subscribers + "-" + round;
         boolean cold = round == 0;
         if (target.streamPort() != 0) {
             try (DiscoveryDriver discovery =
-                    new StreamDiscoveryDriver(target.streamPort(), service, subscribers, LEASE_MS)) {
+                    new StreamDiscoveryDriver(
+                            target.streamPort(), service, subscribers, LEASE_MS)) {
                 runRound(recorders, target.name(), discovery, rounds, cold);
             }
         } else if (target.name().equals(RegistryTarget.TUNED_NAME) && subscribers <= MAX_POLLERS) {
@@ -100,7 +110,8 @@ final class ChangePropagationScenario implements RegistryScenario {
         } else if (target.name().equals("ZooKeeper") && subscribers <= MAX_WATCHERS) {
             boolean raw = subscribers > MAX_CACHES;
             try (DiscoveryDriver discovery =
-                    new ZooKeeperDiscoveryDriver(target.port(), service, subscribers, LEASE_MS, raw)) {
+                    new ZooKeeperDiscoveryDriver(
+                            target.port(), service, subscribers, LEASE_MS, raw)) {
                 String name = raw ? "ZooKeeper, bare watches" : "ZooKeeper, ServiceCache";
                 runRound(recorders, name, discovery, rounds, cold);
             }
@@ -114,7 +125,8 @@ final class ChangePropagationScenario implements RegistryScenario {
             int rounds,
             boolean cold)
             throws Exception {
-        ChangeLatencyRecorder recorder = recorders.computeIfAbsent(name, absent -> new ChangeLatencyRecorder());
+        ChangeLatencyRecorder recorder =
+                recorders.computeIfAbsent(name, absent -> new ChangeLatencyRecorder());
         if (cold) {
             recorder.measure(discovery, 10, TimeUnit.SECONDS.toNanos(3), false);
         }

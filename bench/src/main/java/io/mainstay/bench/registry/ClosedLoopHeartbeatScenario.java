@@ -70,7 +70,8 @@ final class ClosedLoopHeartbeatScenario implements RegistryScenario {
     /// other servers are measured. Returns the number of responses.
     private long sendHeartbeats(RegistryTarget target, long heartbeats) throws Exception {
         try (EurekaHeartbeatLoad load =
-                new EurekaHeartbeatLoad(target.port(), CONNECTIONS, this::service, instances / services)) {
+                new EurekaHeartbeatLoad(
+                        target.port(), CONNECTIONS, this::service, instances / services)) {
             EurekaHeartbeatLoad.Result result = load.runClosedLoop(heartbeats, MAX_NANOS);
             requireNoFailures(target, result);
             return result.responses();
@@ -101,7 +102,8 @@ final class ClosedLoopHeartbeatScenario implements RegistryScenario {
         }
     }
 
-    static void requireNoFailures(RegistryTarget target, EurekaHeartbeatLoad.Result result) throws InvalidRunException {
+    static void requireNoFailures(RegistryTarget target, EurekaHeartbeatLoad.Result result)
+            throws InvalidRunException {
         if (result.failed() > 0) {
             throw new InvalidRunException(
                     target.name()

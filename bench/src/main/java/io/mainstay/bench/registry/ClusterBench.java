@@ -44,19 +44,27 @@ public final class ClusterBench implements Callable<Integer> {
     @Option(names = "--peer-classpath", required = true, hidden = true)
     private String peerClasspath = "";
 
-    @Option(names = "--rounds", description = "Number of rounds per deployment (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--rounds",
+            description = "Number of rounds per deployment (default: ${DEFAULT-VALUE})")
     private int rounds = 3;
 
-    @Option(names = "--instances", description = "Number of instances that send heartbeats (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--instances",
+            description = "Number of instances that send heartbeats (default: ${DEFAULT-VALUE})")
     private int instances = 1_000;
 
     @Option(names = "--beats", description = "Heartbeats per round (default: ${DEFAULT-VALUE})")
     private int heartbeats = 60_000;
 
-    @Option(names = "--registrations", description = "Registrations per round (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--registrations",
+            description = "Registrations per round (default: ${DEFAULT-VALUE})")
     private int registrations = 3_000;
 
-    @Option(names = "--idle-seconds", description = "Duration of the idle measurement in seconds (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--idle-seconds",
+            description = "Duration of the idle measurement in seconds (default: ${DEFAULT-VALUE})")
     private int idleSeconds = 20;
 
     @Option(
@@ -64,10 +72,16 @@ public final class ClusterBench implements Callable<Integer> {
             description = "Duration of each queue load in seconds (default: ${DEFAULT-VALUE})")
     private int queueSeconds = 20;
 
-    @Option(names = "--kills", description = "Number of node kills, rotating through the nodes (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--kills",
+            description =
+                    "Number of node kills, rotating through the nodes (default: ${DEFAULT-VALUE})")
     private int kills = 6;
 
-    @Option(names = "--only", split = ",", description = "Scenarios to run: idle, load, queues, kill (default: all)")
+    @Option(
+            names = "--only",
+            split = ",",
+            description = "Scenarios to run: idle, load, queues, kill (default: all)")
     private List<String> only = List.of();
 
     @Option(names = "--node-only", description = "Skip RabbitMQ in the queues scenario")
@@ -78,7 +92,8 @@ public final class ClusterBench implements Callable<Integer> {
         Path workDirectory = Files.createTempDirectory("mainstay-bench");
         System.out.println("Starting the servers; logs: " + workDirectory);
         List<RegistryDeployment> deployments = new ArrayList<>();
-        try (MainstayBenchCluster cluster = new MainstayBenchCluster(CLUSTER_SIZE, java, serverClasspath, workDirectory)) {
+        try (MainstayBenchCluster cluster =
+                new MainstayBenchCluster(CLUSTER_SIZE, java, serverClasspath, workDirectory)) {
             RegistryTarget singleNode =
                     RegistryTarget.startNode(
                             java,
@@ -120,7 +135,8 @@ public final class ClusterBench implements Callable<Integer> {
     }
 
     /// Each server replicates every heartbeat to the other two, as its client URL list specifies.
-    private RegistryDeployment startEurekaPeers(Path workDirectory) throws IOException, InterruptedException {
+    private RegistryDeployment startEurekaPeers(Path workDirectory)
+            throws IOException, InterruptedException {
         List<Integer> ports = new ArrayList<>();
         StringBuilder hostEntries = new StringBuilder("127.0.0.1 localhost\n");
         List<String> urls = new ArrayList<>();
@@ -154,10 +170,12 @@ public final class ClusterBench implements Callable<Integer> {
         return new RegistryDeployment("Spring Eureka, three peers", servers);
     }
 
-    private void measureIdle(List<RegistryDeployment> deployments) throws IOException, InterruptedException {
+    private void measureIdle(List<RegistryDeployment> deployments)
+            throws IOException, InterruptedException {
         TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
         System.out.printf("%nidle CPU usage per node, in percent of a core%n");
-        List<RegistryTarget> all = deployments.stream().flatMap(deployment -> deployment.servers().stream()).toList();
+        List<RegistryTarget> all =
+                deployments.stream().flatMap(deployment -> deployment.servers().stream()).toList();
         List<Double> before = new ArrayList<>();
         for (RegistryTarget node : all) {
             before.add(node.cpuSeconds());
@@ -212,8 +230,10 @@ public final class ClusterBench implements Callable<Integer> {
         long responses = 0;
         int servers = deployment.servers().size();
         for (RegistryTarget server : deployment.servers()) {
-            try (EurekaHeartbeatLoad load = new EurekaHeartbeatLoad(server.port(), CONNECTIONS, APP, instances)) {
-                EurekaHeartbeatLoad.Result result = load.runClosedLoop(heartbeats / servers, MAX_NANOS);
+            try (EurekaHeartbeatLoad load =
+                    new EurekaHeartbeatLoad(server.port(), CONNECTIONS, APP, instances)) {
+                EurekaHeartbeatLoad.Result result =
+                        load.runClosedLoop(heartbeats / servers, MAX_NANOS);
                 ClosedLoopHeartbeatScenario.requireNoFailures(server, result);
                 responses += result.responses();
             }
@@ -226,7 +246,8 @@ public final class ClusterBench implements Callable<Integer> {
             throws IOException, InterruptedException {
         int servers = deployment.servers().size();
         for (int i = 0; i < servers; i++) {
-            try (EurekaBenchClient client = new EurekaBenchClient(deployment.servers().get(i).port())) {
+            try (EurekaBenchClient client =
+                    new EurekaBenchClient(deployment.servers().get(i).port())) {
                 client.registerAll(app, i * count / servers, (i + 1) * count / servers, 3_600);
             }
         }

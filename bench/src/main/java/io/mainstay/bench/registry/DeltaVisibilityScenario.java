@@ -48,7 +48,9 @@ final class DeltaVisibilityScenario implements RegistryScenario {
             while (registered < CHANGES || !acknowledged.isEmpty()) {
                 if (System.nanoTime() > deadline) {
                     throw new InvalidRunException(
-                            target.name() + " timed out before its delta contained " + acknowledged.keySet());
+                            target.name()
+                                    + " timed out before its delta contained "
+                                    + acknowledged.keySet());
                 }
                 if (registered < CHANGES && System.nanoTime() >= nextChange) {
                     String id = "change-" + registered++ + "-";

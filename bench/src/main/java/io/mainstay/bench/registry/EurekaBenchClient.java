@@ -53,7 +53,10 @@ final class EurekaBenchClient implements AutoCloseable {
                             });
         }
         permits.acquire(MAX_IN_FLIGHT);
-        String error = lastError.get(); if (error != null) { throw new IOException("Registration failed: " + error); }
+        String error = lastError.get();
+        if (error != null) {
+            throw new IOException("Registration failed: " + error);
+        }
     }
 
     void register(String app, String id, int leaseSeconds)
@@ -63,7 +66,10 @@ final class EurekaBenchClient implements AutoCloseable {
                         registration(app, id, leaseSeconds), HttpResponse.BodyHandlers.ofString());
         if (response.statusCode() != 204) {
             throw new IOException(
-                    "Registration failed with status " + response.statusCode() + " " + response.body());
+                    "Registration failed with status "
+                            + response.statusCode()
+                            + " "
+                            + response.body());
         }
     }
 

@@ -57,7 +57,8 @@ final class EurekaHeartbeatLoad implements AutoCloseable {
             }
             var keys = selector.selectedKeys().iterator();
             while (keys.hasNext()) {
-                EurekaHeartbeatConnection connection = (EurekaHeartbeatConnection) keys.next().attachment();
+                EurekaHeartbeatConnection connection =
+                        (EurekaHeartbeatConnection) keys.next().attachment();
                 keys.remove();
                 connection.receive();
                 if (connection.isWaiting()) {
@@ -84,7 +85,8 @@ final class EurekaHeartbeatLoad implements AutoCloseable {
         for (long heartbeat = 0; heartbeat < heartbeats; ) {
             long due = (long) ((System.nanoTime() - start) / nanosPerHeartbeat);
             for (; heartbeat < Math.min(due, heartbeats); heartbeat++) {
-                EurekaHeartbeatConnection connection = connections.get((int) (heartbeat % connections.size()));
+                EurekaHeartbeatConnection connection =
+                        connections.get((int) (heartbeat % connections.size()));
                 if (connection.isWaiting()) {
                     skipped++;
                 } else {
@@ -107,7 +109,8 @@ final class EurekaHeartbeatLoad implements AutoCloseable {
         selector.select(maxMs);
         var keys = selector.selectedKeys().iterator();
         while (keys.hasNext()) {
-            EurekaHeartbeatConnection connection = (EurekaHeartbeatConnection) keys.next().attachment();
+            EurekaHeartbeatConnection connection =
+                    (EurekaHeartbeatConnection) keys.next().attachment();
             keys.remove();
             connection.receive();
         }

@@ -27,7 +27,8 @@ public final class FloorServer {
 
     public static void main(String[] args) throws IOException {
         int responseBytes = Integer.parseInt(args[0]);
-        byte[] response = responseBytes == HTTP_RESPONSE_BYTES ? HTTP_RESPONSE : new byte[responseBytes];
+        byte[] response =
+                responseBytes == HTTP_RESPONSE_BYTES ? HTTP_RESPONSE : new byte[responseBytes];
         try (ServerSocketChannel server = ServerSocketChannel.open();
                 Selector selector = Selector.open()) {
             server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1024);

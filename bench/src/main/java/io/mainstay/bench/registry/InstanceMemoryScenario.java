@@ -22,7 +22,8 @@ final class InstanceMemoryScenario implements RegistryScenario {
 
     @Override
     public void run(List<RegistryTarget> targets, int rounds) throws Exception {
-        System.out.printf("%nMemory per instance, from %,d to %,d instances%n", FIRST_COUNT, SECOND_COUNT);
+        System.out.printf(
+                "%nMemory per instance, from %,d to %,d instances%n", FIRST_COUNT, SECOND_COUNT);
         System.out.printf(
                 "%-24s %16s %22s%n", "server", "heap, bytes each", "off-heap, bytes each");
         for (RegistryTarget target : RegistryScenario.registries(targets)) {
@@ -33,13 +34,16 @@ final class InstanceMemoryScenario implements RegistryScenario {
                 client.fetchCompressed("/");
                 long heapBefore = ProcessUsage.heapBytesAfterGc(java, target.pid());
                 long residentBefore = ProcessUsage.residentKiB(target.pid());
-                client.registerAll(ClosedLoopHeartbeatScenario.APP, FIRST_COUNT, SECOND_COUNT, 3600);
+                client.registerAll(
+                        ClosedLoopHeartbeatScenario.APP, FIRST_COUNT, SECOND_COUNT, 3600);
                 client.fetchCompressed("/");
                 long heap = ProcessUsage.heapBytesAfterGc(java, target.pid()) - heapBefore;
                 long resident = (ProcessUsage.residentKiB(target.pid()) - residentBefore) * 1024;
                 System.out.printf(
                         "%-24s %,16d %,22d%n",
-                        target.name(), heap / (SECOND_COUNT - FIRST_COUNT), resident / (SECOND_COUNT - FIRST_COUNT));
+                        target.name(),
+                        heap / (SECOND_COUNT - FIRST_COUNT),
+                        resident / (SECOND_COUNT - FIRST_COUNT));
             }
         }
     }

@@ -50,7 +50,8 @@ public final class MainstayBenchCluster implements AutoCloseable {
         return workDirectory.resolve("node-" + (node + 1));
     }
 
-    private RegistryTarget start(int node, String... extraSettings) throws IOException, InterruptedException {
+    private RegistryTarget start(int node, String... extraSettings)
+            throws IOException, InterruptedException {
         Files.deleteIfExists(dataDirectory(node).resolve("ready.json"));
         List<String> settings = new ArrayList<>(List.of(extraSettings));
         settings.add("peer.port=" + peerPorts.get(node));
@@ -65,7 +66,8 @@ public final class MainstayBenchCluster implements AutoCloseable {
     private String[] joinSettings() throws IOException, InterruptedException {
         String address = "127.0.0.1:" + peerPorts.getFirst();
         String response =
-                callAdminApi("POST", "/api/v1/cluster/invitations", "{\"address\":\"" + address + "\"}");
+                callAdminApi(
+                        "POST", "/api/v1/cluster/invitations", "{\"address\":\"" + address + "\"}");
         Matcher token = TOKEN.matcher(response);
         if (!token.find()) {
             throw new IOException("No token in the invitation response: " + response);
@@ -95,7 +97,9 @@ public final class MainstayBenchCluster implements AutoCloseable {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_TIMEOUT_SECONDS);
         while (!callAdminApi("GET", "/api/v1/cluster", "").contains("\"verdict\":\"Any ")) {
             if (System.nanoTime() > deadline) {
-                throw new IOException("Timed out waiting for the nodes to form a fault-tolerant cluster; see their logs: " + workDirectory);
+                throw new IOException(
+                        "Timed out waiting for the nodes to form a fault-tolerant cluster; see their logs: "
+                                + workDirectory);
             }
             TimeUnit.MILLISECONDS.sleep(200);
         }
@@ -107,7 +111,8 @@ public final class MainstayBenchCluster implements AutoCloseable {
 
     /// Returns the port of the given listener on a node.
     public int port(int node, String listener) throws IOException {
-        return RegistryTarget.port(Files.readString(dataDirectory(node).resolve("ready.json")), listener);
+        return RegistryTarget.port(
+                Files.readString(dataDirectory(node).resolve("ready.json")), listener);
     }
 
     public long pid(int node) {

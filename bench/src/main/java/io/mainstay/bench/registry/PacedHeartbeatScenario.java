@@ -45,7 +45,11 @@ final class PacedHeartbeatScenario implements RegistryScenario {
                     continue;
                 }
                 try (EurekaHeartbeatLoad load =
-                        new EurekaHeartbeatLoad(target.port(), connections, ClosedLoopHeartbeatScenario.APP, instances)) {
+                        new EurekaHeartbeatLoad(
+                                target.port(),
+                                connections,
+                                ClosedLoopHeartbeatScenario.APP,
+                                instances)) {
                     ClosedLoopHeartbeatScenario.requireNoFailures(target, load.runPaced(2));
                     double before = target.cpuSeconds();
                     EurekaHeartbeatLoad.Result result = load.runPaced(SECONDS);

@@ -18,9 +18,9 @@ final class RegistrationFailoverScenario {
     private RegistrationFailoverScenario() {}
 
     /// Kills each node in turn.
-    static void run(MainstayBenchCluster cluster, int rounds) throws IOException, InterruptedException {
-        System.out.printf(
-                "%nnode killed: ms until another node acknowledges a registration%n");
+    static void run(MainstayBenchCluster cluster, int rounds)
+            throws IOException, InterruptedException {
+        System.out.printf("%nnode killed: ms until another node acknowledges a registration%n");
         System.out.printf("%-8s %10s %10s %10s%n", "round", "fastest", "median", "slowest");
         int size = cluster.nodes().size();
         for (int round = 0; round < rounds; round++) {
@@ -31,7 +31,10 @@ final class RegistrationFailoverScenario {
             List<Long> latencies = register(port, round, killedAtNanos);
             System.out.printf(
                     "%-8d %,10d %,10d %,10d%n",
-                    round + 1, latencies.getFirst(), latencies.get(latencies.size() / 2), latencies.getLast());
+                    round + 1,
+                    latencies.getFirst(),
+                    latencies.get(latencies.size() / 2),
+                    latencies.getLast());
             cluster.restart(victim);
             cluster.awaitFaultTolerant();
             // Wait for leadership to be rebalanced.

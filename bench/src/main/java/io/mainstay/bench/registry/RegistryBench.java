@@ -14,7 +14,8 @@ import java.util.concurrent.Callable;
 /// because wall time on a shared machine is unreliable.
 @Command(
         name = "registry",
-        description = "Compare a node with Spring Eureka (default and tuned) and with a minimal server (the floor).",
+        description =
+                "Compare a node with Spring Eureka (default and tuned) and with a minimal server (the floor).",
         mixinStandardHelpOptions = true)
 public final class RegistryBench implements Callable<Integer> {
 
@@ -36,7 +37,9 @@ public final class RegistryBench implements Callable<Integer> {
     @Option(names = "--peer-main", hidden = true)
     private String peerMain = "io.mainstay.peer.EurekaPeer";
 
-    @Option(names = "--rounds", description = "Number of rounds per server (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--rounds",
+            description = "Number of rounds per server (default: ${DEFAULT-VALUE})")
     private int rounds = 3;
 
     @Option(
@@ -75,15 +78,25 @@ public final class RegistryBench implements Callable<Integer> {
         List<RegistryTarget> targets = new ArrayList<>();
         try {
             System.out.println("Starting the servers; logs: " + workDirectory);
-            targets.add(RegistryTarget.startFloor(java, benchClasspath, workDirectory.resolve("floor.log")));
+            targets.add(
+                    RegistryTarget.startFloor(
+                            java, benchClasspath, workDirectory.resolve("floor.log")));
             targets.add(
                     RegistryTarget.startNode(
                             java,
                             serverClasspath,
                             Files.createDirectories(workDirectory.resolve("data")),
                             workDirectory.resolve("node.log")));
-            targets.add(startEureka(RegistryTarget.TUNED_NAME, RegistryTarget.TUNED_SETTINGS, workDirectory.resolve("tuned.log")));
-            targets.add(startEureka("Spring Eureka, default", List.of(), workDirectory.resolve("default.log")));
+            targets.add(
+                    startEureka(
+                            RegistryTarget.TUNED_NAME,
+                            RegistryTarget.TUNED_SETTINGS,
+                            workDirectory.resolve("tuned.log")));
+            targets.add(
+                    startEureka(
+                            "Spring Eureka, default",
+                            List.of(),
+                            workDirectory.resolve("default.log")));
             for (RegistryScenario scenario : scenarios(workDirectory)) {
                 if (only.isEmpty() || only.contains(scenario.name())) {
                     scenario.run(targets, rounds);
@@ -98,7 +111,8 @@ public final class RegistryBench implements Callable<Integer> {
         }
     }
 
-    private RegistryTarget startEureka(String name, List<String> settings, Path log) throws Exception {
+    private RegistryTarget startEureka(String name, List<String> settings, Path log)
+            throws Exception {
         return RegistryTarget.startEureka(name, java, peerClasspath, peerMain, settings, log);
     }
 
@@ -108,7 +122,8 @@ public final class RegistryBench implements Callable<Integer> {
         return List.of(
                 new LeaseExpiryScenario(),
                 new DeltaVisibilityScenario(),
-                new ChangePropagationScenario(java, benchClasspath, workDirectory, changes, subscribers),
+                new ChangePropagationScenario(
+                        java, benchClasspath, workDirectory, changes, subscribers),
                 new RollingRestartScenario(rollingSeconds),
                 new StreamHeartbeatScenario(java, benchClasspath, workDirectory, connections),
                 new ClosedLoopHeartbeatScenario(1_000, COLD_WARM_UP_HEARTBEATS),

@@ -13,7 +13,8 @@ record RegistryDeployment(String name, List<RegistryTarget> servers) implements 
             try {
                 sum += server.cpuSeconds();
             } catch (IOException e) {
-                throw new UncheckedIOException(server.name() + " has exited; cannot read its CPU time", e);
+                throw new UncheckedIOException(
+                        server.name() + " has exited; cannot read its CPU time", e);
             }
         }
         return sum;

@@ -52,7 +52,8 @@ record RegistryTarget(String name, boolean isRegistry, Process process, int port
     /// Starts a Mainstay node on an empty or an existing data directory.
     ///
     /// @param settings extra settings as `key=value`
-    static RegistryTarget startNode(String java, String classpath, Path data, Path log, String... settings)
+    static RegistryTarget startNode(
+            String java, String classpath, Path data, Path log, String... settings)
             throws IOException, InterruptedException {
         Path ready = data.resolve("ready.json");
         List<String> command = new ArrayList<>(jvmCommand(java, classpath));
@@ -85,7 +86,8 @@ record RegistryTarget(String name, boolean isRegistry, Process process, int port
             sleepOrFailStartup(process, log, deadline);
         }
         String readyJson = Files.readString(ready);
-        return new RegistryTarget("Mainstay", true, process, port(readyJson, "eureka"), port(readyJson, "grpc"));
+        return new RegistryTarget(
+                "Mainstay", true, process, port(readyJson, "eureka"), port(readyJson, "grpc"));
     }
 
     static int port(String ready, String listener) {
@@ -99,8 +101,12 @@ record RegistryTarget(String name, boolean isRegistry, Process process, int port
         int port = freePort();
         List<String> command = new ArrayList<>(jvmCommand(java, classpath));
         command.addAll(
-                List.of(StandaloneZooKeeperLauncher.class.getName(), Integer.toString(port), data.toString()));
-        RegistryTarget target = new RegistryTarget("ZooKeeper", false, launch(command, log), port, 0);
+                List.of(
+                        StandaloneZooKeeperLauncher.class.getName(),
+                        Integer.toString(port),
+                        data.toString()));
+        RegistryTarget target =
+                new RegistryTarget("ZooKeeper", false, launch(command, log), port, 0);
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_TIMEOUT_SECONDS);
         while (true) {
             try (Socket probe = new Socket(InetAddress.getLoopbackAddress(), port)) {
@@ -124,7 +130,8 @@ record RegistryTarget(String name, boolean isRegistry, Process process, int port
 
     /// Starts a [FloorServer] that responds to any input with `responseBytes` bytes; 0 for no
     /// response.
-    static RegistryTarget startFloor(String name, String java, String classpath, int responseBytes, Path log)
+    static RegistryTarget startFloor(
+            String name, String java, String classpath, int responseBytes, Path log)
             throws IOException {
         List<String> command = new ArrayList<>(jvmCommand(java, classpath));
         command.addAll(List.of(FloorServer.class.getName(), Integer.toString(responseBytes)));

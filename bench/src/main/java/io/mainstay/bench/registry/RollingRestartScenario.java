@@ -36,14 +36,16 @@ final class RollingRestartScenario implements RegistryScenario {
                         new RollingRestartDriver(
                                 target.streamPort(), "ROLLING", INSTANCES, SUBSCRIBERS)) {
                     double cpu = target.cpuSeconds();
-                    RollingRestartDriver.SubscriberStats stats = restart.run(TimeUnit.SECONDS.toNanos(seconds));
+                    RollingRestartDriver.SubscriberStats stats =
+                            restart.run(TimeUnit.SECONDS.toNanos(seconds));
                     print(target, stats, target.cpuSeconds() - cpu);
                 }
             }
         }
     }
 
-    private static void print(RegistryTarget target, RollingRestartDriver.SubscriberStats stats, double cpu) {
+    private static void print(
+            RegistryTarget target, RollingRestartDriver.SubscriberStats stats, double cpu) {
         double bytesPerSubscriber = (double) stats.bytes() / SUBSCRIBERS;
         double fullListPerChange = (double) stats.changes() * stats.fullBytes();
         double fullListPerPush = (double) stats.updates() / SUBSCRIBERS * stats.fullBytes();
@@ -59,7 +61,11 @@ final class RollingRestartScenario implements RegistryScenario {
                 stats.bytes() / 1e6, stats.lastChangeLagNanos() / 1e6, cpu);
         System.out.printf(
                 "a full list is %,d bytes: one per change would be %,.0f bytes (%.0f times), one per push %,.0f (%.0f times)%n",
-                stats.fullBytes(), fullListPerChange, fullListPerChange / bytesPerSubscriber, fullListPerPush, fullListPerPush / bytesPerSubscriber);
+                stats.fullBytes(),
+                fullListPerChange,
+                fullListPerChange / bytesPerSubscriber,
+                fullListPerPush,
+                fullListPerPush / bytesPerSubscriber);
         GoalReporter.print(
                 "at most a tenth of the bytes of one full list per push",
                 fullListPerPush / bytesPerSubscriber >= GOAL_FACTOR,

@@ -1,9 +1,9 @@
 package io.mainstay.bench.registry;
 
-import io.mainstay.bench.stream.CountingConnection;
 import io.mainstay.bench.stream.BenchRegisterFrames;
-import io.mainstay.bench.stream.RegistryStreamConnection;
 import io.mainstay.bench.stream.ConnectionPoller;
+import io.mainstay.bench.stream.CountingConnection;
+import io.mainstay.bench.stream.RegistryStreamConnection;
 import io.mainstay.registry.v1.Hello;
 import io.mainstay.registry.v1.Result;
 import io.mainstay.registry.v1.ServerFrame;
@@ -55,14 +55,17 @@ final class StreamHeartbeatLoad implements AutoCloseable {
     /// registered.
     void register(String service, int services) throws IOException {
         for (int i = 0; i < connections.size(); i++) {
-            ((RegistryStreamConnection) connections.get(i)).send(BenchRegisterFrames.of(service + i % services, "i" + i, i));
+            ((RegistryStreamConnection) connections.get(i))
+                    .send(BenchRegisterFrames.of(service + i % services, "i" + i, i));
             if (i % 100 == 0) {
                 loop.poll(1);
             }
         }
         long deadline = System.nanoTime() + TIMEOUT_NANOS;
         while (registered < connections.size()) {
-            pollOrTimeOut(deadline, registered + " of " + connections.size() + " registrations completed");
+            pollOrTimeOut(
+                    deadline,
+                    registered + " of " + connections.size() + " registrations completed");
         }
     }
 
@@ -73,7 +76,8 @@ final class StreamHeartbeatLoad implements AutoCloseable {
         }
     }
 
-    private void onFrame(RegistryStreamConnection connection, ServerFrame frame) throws IOException {
+    private void onFrame(RegistryStreamConnection connection, ServerFrame frame)
+            throws IOException {
         switch (frame.getFrameCase()) {
             case WELCOME -> welcomes++;
             case RESULT -> {
@@ -120,7 +124,11 @@ final class StreamHeartbeatLoad implements AutoCloseable {
 
     long pings() {
         return connections.stream()
-                .mapToLong(connection -> connection instanceof RegistryStreamConnection stream ? stream.pings() : 0)
+                .mapToLong(
+                        connection ->
+                                connection instanceof RegistryStreamConnection stream
+                                        ? stream.pings()
+                                        : 0)
                 .sum();
     }
 

@@ -32,7 +32,8 @@ final class StreamHeartbeatScenario implements RegistryScenario {
     private final int connections;
 
     /// @param connections slightly below the open file limit of the process
-    StreamHeartbeatScenario(String java, String benchClasspath, Path workDirectory, int connections) {
+    StreamHeartbeatScenario(
+            String java, String benchClasspath, Path workDirectory, int connections) {
         this.java = java;
         this.benchClasspath = benchClasspath;
         this.workDirectory = workDirectory;
@@ -106,7 +107,10 @@ final class StreamHeartbeatScenario implements RegistryScenario {
             if (load.closedConnections() > 0 || load.expiredLeases() > 0) {
                 throw new InvalidRunException(
                         "%s closed %d connections and expired %d leases despite heartbeats"
-                                .formatted(target.name(), load.closedConnections(), load.expiredLeases()));
+                                .formatted(
+                                        target.name(),
+                                        load.closedConnections(),
+                                        load.expiredLeases()));
             }
             if (target.isRegistry() && firstRound) {
                 System.out.printf(
@@ -123,8 +127,10 @@ final class StreamHeartbeatScenario implements RegistryScenario {
         try (EurekaBenchClient client = new EurekaBenchClient(target.port())) {
             client.registerAll(app, 0, connections, 3600);
         }
-        try (EurekaHeartbeatLoad load = new EurekaHeartbeatLoad(target.port(), connections, app, connections)) {
-            ClosedLoopHeartbeatScenario.requireNoFailures(target, load.runPaced(memory.enabled ? WARM_UP_SECONDS : 3));
+        try (EurekaHeartbeatLoad load =
+                new EurekaHeartbeatLoad(target.port(), connections, app, connections)) {
+            ClosedLoopHeartbeatScenario.requireNoFailures(
+                    target, load.runPaced(memory.enabled ? WARM_UP_SECONDS : 3));
             double before = target.cpuSeconds();
             EurekaHeartbeatLoad.Result result = load.runPaced(SECONDS);
             ClosedLoopHeartbeatScenario.requireNoFailures(target, result);
@@ -153,7 +159,8 @@ final class StreamHeartbeatScenario implements RegistryScenario {
         for (TargetResult targetResult : results) {
             double median = targetResult.median();
             if (targetResult.overloaded) {
-                System.out.printf("%-24s could not keep up in a round%n", targetResult.target.name());
+                System.out.printf(
+                        "%-24s could not keep up in a round%n", targetResult.target.name());
             }
             System.out.printf(
                     "%-24s %14.1f %9.2f %7.2f %,9d %19s %19s%n",
@@ -197,7 +204,8 @@ final class StreamHeartbeatScenario implements RegistryScenario {
         double median() {
             return cpu.isEmpty()
                     ? Double.NaN
-                    : ClosedLoopHeartbeatScenario.median(cpu.stream().mapToDouble(one -> one).toArray());
+                    : ClosedLoopHeartbeatScenario.median(
+                            cpu.stream().mapToDouble(one -> one).toArray());
         }
     }
 

@@ -12,7 +12,8 @@ import java.nio.ByteBuffer;
 /// pings and window updates, and passes complete protocol frames to its listener.
 public final class RegistryStreamConnection extends CountingConnection {
 
-    private static final byte[] OPENING = Http2Frames.encodeOpening("/mainstay.registry.v1.Registry/Connect");
+    private static final byte[] OPENING =
+            Http2Frames.encodeOpening("/mainstay.registry.v1.Registry/Connect");
     private static final byte[] HEARTBEAT =
             encode(ClientFrame.newBuilder().setBeat(Beat.getDefaultInstance()));
     private static final byte[] SETTINGS_ACK =
@@ -31,7 +32,8 @@ public final class RegistryStreamConnection extends CountingConnection {
     private long pings;
 
     /// Connects, opens the stream and sends `Hello`.
-    public RegistryStreamConnection(int port, Hello.Builder hello, Listener listener) throws IOException {
+    public RegistryStreamConnection(int port, Hello.Builder hello, Listener listener)
+            throws IOException {
         super(port);
         this.listener = listener;
         write(OPENING);

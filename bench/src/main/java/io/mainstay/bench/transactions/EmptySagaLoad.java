@@ -87,8 +87,11 @@ final class EmptySagaLoad implements AutoCloseable {
 
     private List<Long> submit(String bodySuffix, long end) throws IOException {
         List<Long> micros = new ArrayList<>();
-        try (MinimalHttpConnection connection = new MinimalHttpConnection(new Socket(InetAddress.getLoopbackAddress(), port))) {
-            for (long startNanos = System.nanoTime(); startNanos < end; startNanos = System.nanoTime()) {
+        try (MinimalHttpConnection connection =
+                new MinimalHttpConnection(new Socket(InetAddress.getLoopbackAddress(), port))) {
+            for (long startNanos = System.nanoTime();
+                    startNanos < end;
+                    startNanos = System.nanoTime()) {
                 connection.send(
                         "POST /api/dtmsvr/submit HTTP/1.1\r\nHost: 127.0.0.1:" + port,
                         "{\"gid\":\"" + gids.incrementAndGet() + bodySuffix);

@@ -25,7 +25,8 @@ final class IdGenerationScenario {
             for (int i = 0; i < BATCH_SIZE; i++, count++) {
                 long id = ids.next();
                 if (id <= last) {
-                    throw new IllegalStateException("Ids are not increasing: got %d after %d".formatted(id, last));
+                    throw new IllegalStateException(
+                            "Ids are not increasing: got %d after %d".formatted(id, last));
                 }
                 last = id;
             }

@@ -39,10 +39,14 @@ public final class TransactionBench implements Callable<Integer> {
     @Option(names = "--peer-classpath", required = true, hidden = true)
     private String peerClasspath = "";
 
-    @Option(names = "--rounds", description = "Number of rounds per server (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--rounds",
+            description = "Number of rounds per server (default: ${DEFAULT-VALUE})")
     private int rounds = 2;
 
-    @Option(names = "--seconds", description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--seconds",
+            description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE})")
     private int seconds = 8;
 
     @Option(
@@ -53,7 +57,8 @@ public final class TransactionBench implements Callable<Integer> {
 
     @Option(
             names = "--threads",
-            description = "Number of threads that run transactions concurrently (default: ${DEFAULT-VALUE})")
+            description =
+                    "Number of threads that run transactions concurrently (default: ${DEFAULT-VALUE})")
     private int threads = 32;
 
     @Option(
@@ -66,9 +71,7 @@ public final class TransactionBench implements Callable<Integer> {
     @Option(names = "--node-only", description = "Skip the Seata servers")
     private boolean nodeOnly;
 
-    @Option(
-            names = "--syncing-only",
-            description = "Skip the Seata server that does not sync")
+    @Option(names = "--syncing-only", description = "Skip the Seata server that does not sync")
     private boolean syncingOnly;
 
     /// One load against one server.
@@ -108,7 +111,8 @@ public final class TransactionBench implements Callable<Integer> {
             for (int branchCount : branches) {
                 // Seata's file store stalls when it has a long history, so each load gets new
                 // servers.
-                Path directory = Files.createDirectory(workDirectory.resolve("branches-" + branchCount));
+                Path directory =
+                        Files.createDirectory(workDirectory.resolve("branches-" + branchCount));
                 if (!nodeOnly && !syncingOnly) {
                     servers.add(SeataServerLauncher.start(java, peerClasspath, directory, false));
                 }
@@ -130,27 +134,36 @@ public final class TransactionBench implements Callable<Integer> {
     }
 
     /// @param servers the servers, with the Mainstay node first
-    private void compare(List<ServerProcess> servers, int dtmPort, int branchCount, Path workDirectory)
+    private void compare(
+            List<ServerProcess> servers, int dtmPort, int branchCount, Path workDirectory)
             throws Exception {
         ServerProcess node = servers.getFirst();
         Map<String, Measurement> measurements = new LinkedHashMap<>();
         for (ServerProcess server : servers) {
-            measurements.put(server.name(), warmUpSeconds -> measure(server, branchCount, warmUpSeconds, workDirectory));
+            measurements.put(
+                    server.name(),
+                    warmUpSeconds -> measure(server, branchCount, warmUpSeconds, workDirectory));
         }
         if (branchCount > 0) {
-            measurements.put(SAGAS, warmUpSeconds -> measureSagas(node, dtmPort, branchCount, warmUpSeconds));
+            measurements.put(
+                    SAGAS,
+                    warmUpSeconds -> measureSagas(node, dtmPort, branchCount, warmUpSeconds));
         }
         RoundMedians medians = new RoundMedians();
         for (int round = 0; round < rounds; round++) {
             int warmUpSeconds = round == 0 ? Math.max(warmUp, seconds) : seconds;
             for (Map.Entry<String, Measurement> measurement : measurements.entrySet()) {
-                medians.add(branchCount + " branches", measurement.getKey(), measurement.getValue().measure(warmUpSeconds));
+                medians.add(
+                        branchCount + " branches",
+                        measurement.getKey(),
+                        measurement.getValue().measure(warmUpSeconds));
             }
         }
         medians.print("CPU-s per million");
     }
 
-    private double measureSagas(ServerProcess node, int port, int branchCount, int warmUpSeconds) throws Exception {
+    private double measureSagas(ServerProcess node, int port, int branchCount, int warmUpSeconds)
+            throws Exception {
         try (EmptySagaLoad load = new EmptySagaLoad(port)) {
             load.run(branchCount, threads, warmUpSeconds);
             double start = node.cpuSeconds();
@@ -159,7 +172,8 @@ public final class TransactionBench implements Callable<Integer> {
         }
     }
 
-    private double measure(ServerProcess server, int branchCount, int warmUpSeconds, Path workDirectory)
+    private double measure(
+            ServerProcess server, int branchCount, int warmUpSeconds, Path workDirectory)
             throws IOException, InterruptedException {
         List<String> command =
                 new ArrayList<>(
@@ -203,17 +217,25 @@ public final class TransactionBench implements Callable<Integer> {
                             server.cpuSeconds() - start);
                 }
             }
-            throw new IOException("The load client exited early; see its log: " + workDirectory.resolve("client.log"));
+            throw new IOException(
+                    "The load client exited early; see its log: "
+                            + workDirectory.resolve("client.log"));
         } finally {
             client.destroyForcibly().waitFor();
         }
     }
 
-    private double printResult(String name, ServerProcess server, int branchCount, TransactionLoadResult result, double cpu)
+    private double printResult(
+            String name,
+            ServerProcess server,
+            int branchCount,
+            TransactionLoadResult result,
+            double cpu)
             throws IOException {
         long count = result.transactions();
         if (count == 0) {
-            throw new IOException(server.name() + " completed no transactions; see its log: " + server.log());
+            throw new IOException(
+                    server.name() + " completed no transactions; see its log: " + server.log());
         }
         if (result.branches() < count * branchCount) {
             throw new IOException(

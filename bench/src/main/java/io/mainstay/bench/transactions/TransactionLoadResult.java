@@ -4,7 +4,8 @@ package io.mainstay.bench.transactions;
 ///
 /// @param transactions the number of successful transactions
 /// @param branches the number of branches that the coordinator called
-record TransactionLoadResult(long transactions, long failed, long medianUs, long p99Us, long branches) {
+record TransactionLoadResult(
+        long transactions, long failed, long medianUs, long p99Us, long branches) {
 
     /// @param line `end` followed by the five numbers, as the Seata load generator prints them
     static TransactionLoadResult parse(String line) {

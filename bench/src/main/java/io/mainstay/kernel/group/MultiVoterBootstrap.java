@@ -3,9 +3,8 @@ package io.mainstay.kernel.group;
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.engine.GroupWiring;
 import io.mainstay.kernel.group.engine.InitialVoters;
-import io.mainstay.kernel.group.transport.PeerLink;
-
 import io.mainstay.kernel.group.engine.InitialVoters.Voter;
+import io.mainstay.kernel.group.transport.PeerLink;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Platform;
 
@@ -33,7 +32,8 @@ public final class MultiVoterBootstrap {
             PeerLink link,
             Function<GroupInfo, List<StateMachine<?, ?>>> machines)
             throws IOException {
-        new NodeIdentity(config.nodeId(), config.dataGroups(), "bench", directoryId(config.nodeId()))
+        new NodeIdentity(
+                        config.nodeId(), config.dataGroups(), "bench", directoryId(config.nodeId()))
                 .write(platform.disk());
         return RaftGroups.open(
                 config,
@@ -53,7 +53,8 @@ public final class MultiVoterBootstrap {
 
     /// Uses an unresolved host name, because only the peer link knows the real addresses.
     private static Voter voter(int id) {
-        return new Voter(id, directoryId(id), InetSocketAddress.createUnresolved("node-" + id, 7000));
+        return new Voter(
+                id, directoryId(id), InetSocketAddress.createUnresolved("node-" + id, 7000));
     }
 
     private static Uuid directoryId(int id) {

@@ -12,7 +12,8 @@ class LatencySpikeTrackerTest {
 
     @Test
     void consecutiveLateMessagesFormOneSpike() {
-        LatencySpikeTracker spikes = new LatencySpikeTracker(Instant.parse("2026-01-02T03:04:05Z"), 7);
+        LatencySpikeTracker spikes =
+                new LatencySpikeTracker(Instant.parse("2026-01-02T03:04:05Z"), 7);
         assertThat(spikes.describe()).isEqualTo("0 times over 5 ms");
         spikes.onDelivery(7 + 100 * MS, 4_000);
         spikes.onDelivery(7 + 200 * MS, 9_000);

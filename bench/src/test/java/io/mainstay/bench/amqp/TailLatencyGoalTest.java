@@ -13,7 +13,8 @@ class TailLatencyGoalTest {
         Histogram delivered = new Histogram(3);
         delivered.recordValueWithCount(typical, 990);
         delivered.recordValueWithCount(worst, 10);
-        return new FixedRateAmqpLoad.Latencies(delivered, new Histogram(3), cpuSeconds, 1_000_000, "");
+        return new FixedRateAmqpLoad.Latencies(
+                delivered, new Histogram(3), cpuSeconds, 1_000_000, "");
     }
 
     private static Histogram syncs() {

@@ -33,11 +33,21 @@ class RegistryStreamConnectionTest {
         serverBytes.writeBytes(Http2Frames.frame(Http2Frames.PING, 0, 0, PING));
         byte[] update = Http2Frames.message(UPDATE.toByteArray());
         // Split one message across two DATA frames.
-        byte[] first = java.util.Arrays.copyOfRange(update, Http2Frames.HEADER_BYTES, Http2Frames.HEADER_BYTES + 3);
-        byte[] second = java.util.Arrays.copyOfRange(update, Http2Frames.HEADER_BYTES + 3, update.length);
-        serverBytes.writeBytes(Http2Frames.frame(Http2Frames.DATA, 0, Http2Frames.STREAM_ID, first));
-        serverBytes.writeBytes(Http2Frames.frame(Http2Frames.DATA, 0, Http2Frames.STREAM_ID, second));
-        serverBytes.writeBytes(Http2Frames.frame(Http2Frames.HEADERS, Http2Frames.END_STREAM, Http2Frames.STREAM_ID, new byte[1]));
+        byte[] first =
+                java.util.Arrays.copyOfRange(
+                        update, Http2Frames.HEADER_BYTES, Http2Frames.HEADER_BYTES + 3);
+        byte[] second =
+                java.util.Arrays.copyOfRange(update, Http2Frames.HEADER_BYTES + 3, update.length);
+        serverBytes.writeBytes(
+                Http2Frames.frame(Http2Frames.DATA, 0, Http2Frames.STREAM_ID, first));
+        serverBytes.writeBytes(
+                Http2Frames.frame(Http2Frames.DATA, 0, Http2Frames.STREAM_ID, second));
+        serverBytes.writeBytes(
+                Http2Frames.frame(
+                        Http2Frames.HEADERS,
+                        Http2Frames.END_STREAM,
+                        Http2Frames.STREAM_ID,
+                        new byte[1]));
         List<ServerFrame> received = new ArrayList<>();
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 ConnectionPoller loop = new ConnectionPoller();

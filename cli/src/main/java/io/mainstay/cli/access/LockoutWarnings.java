@@ -2,8 +2,8 @@ package io.mainstay.cli.access;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -46,7 +46,8 @@ public final class LockoutWarnings {
         if (CliJson.member(response, "openTo") instanceof Map<?, ?> openTo) {
             openTo.forEach(
                     (port, audience) -> {
-                        if (!USERS.equals(audience) && !CliJson.list(response, "keptOpen").contains(port)) {
+                        if (!USERS.equals(audience)
+                                && !CliJson.list(response, "keptOpen").contains(port)) {
                             closing.add("" + port);
                         }
                     });

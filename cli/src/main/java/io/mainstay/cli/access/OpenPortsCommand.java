@@ -28,7 +28,9 @@ final class OpenPortsCommand extends AdminCommand {
     @Override
     protected int run(AdminClient client) {
         Object response = client.put(LockoutWarnings.ACCESS_PATH, Map.of("open", ports));
-        printResult(response, "open to local clients without authentication: " + String.join(", ", ports));
+        printResult(
+                response,
+                "open to local clients without authentication: " + String.join(", ", ports));
         return ExitCode.OK;
     }
 }

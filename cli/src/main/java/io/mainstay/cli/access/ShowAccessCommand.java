@@ -2,8 +2,8 @@ package io.mainstay.cli.access;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,8 @@ import java.util.Map;
 /// `mainstay access show`
 @Command(
         name = "show",
-        description = "Shows which listeners require authentication, and which clients connect without credentials.",
+        description =
+                "Shows which listeners require authentication, and which clients connect without credentials.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay access show", "  mainstay access show -o json"})
 final class ShowAccessCommand extends AdminCommand {
@@ -31,7 +32,11 @@ final class ShowAccessCommand extends AdminCommand {
         TextTable table = new TextTable("port", "open to", "unauthenticated clients");
         if (CliJson.member(response, "openTo") instanceof Map<?, ?> openTo) {
             openTo.forEach(
-                    (port, audience) -> table.row(port, audience, LockoutWarnings.clientNames(response, port::equals)));
+                    (port, audience) ->
+                            table.row(
+                                    port,
+                                    audience,
+                                    LockoutWarnings.clientNames(response, port::equals)));
         }
         return table;
     }

@@ -6,7 +6,8 @@ import picocli.CommandLine.Option;
 /// `mainstay cluster`
 @Command(
         name = "cluster",
-        description = "Manages the cluster: status, membership, replicas, leader balancing and rolling upgrades.",
+        description =
+                "Manages the cluster: status, membership, replicas, leader balancing and rolling upgrades.",
         subcommands = {
             ClusterStatusCommand.class,
             InviteNodeCommand.class,

@@ -2,8 +2,8 @@ package io.mainstay.cli.cluster;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,8 @@ final class ClusterStatusCommand extends AdminCommand {
         if (!isJsonOutput() && !isQuiet()) {
             out().println(TextTable.printableMessage(CliJson.member(response, "verdict")));
             for (String field : List.of("zones", "clocks", "moving")) {
-                if (CliJson.member(response, field) instanceof String message && !message.isEmpty()) {
+                if (CliJson.member(response, field) instanceof String message
+                        && !message.isEmpty()) {
                     out().println(TextTable.printableMessage(message));
                 }
             }
@@ -52,12 +53,7 @@ final class ClusterStatusCommand extends AdminCommand {
     private static TextTable nodeTable(@Nullable Object response) {
         TextTable table =
                 new TextTable(
-                        "node",
-                        "name",
-                        "state",
-                        "may stop",
-                        "leads", "lag", "address",
-                        "release");
+                        "node", "name", "state", "may stop", "leads", "lag", "address", "release");
         for (Object node : CliJson.list(response, "nodes")) {
             table.row(
                     CliJson.member(node, "node"),

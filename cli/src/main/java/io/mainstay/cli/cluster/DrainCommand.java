@@ -3,8 +3,8 @@ package io.mainstay.cli.cluster;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -53,13 +53,17 @@ final class DrainCommand extends AdminCommand {
         }
         if (undo) {
             Object undone = client.delete(path);
-            printResult(undone, "node " + NodeDisplayName.of(undone, node) + " can become leader again");
+            printResult(
+                    undone,
+                    "node " + NodeDisplayName.of(undone, node) + " can become leader again");
             return ExitCode.OK;
         }
         Object response = client.put(path, null);
         Object nodeId = CliJson.member(response, "node");
         long previous = -1;
-        for (long waitedMs = 0, remaining; (remaining = countLedGroups(client, nodeId)) > 0; waitedMs += POLL_INTERVAL_MS) {
+        for (long waitedMs = 0, remaining;
+                (remaining = countLedGroups(client, nodeId)) > 0;
+                waitedMs += POLL_INTERVAL_MS) {
             if (remaining != previous && !isJsonOutput() && !isQuiet()) {
                 out().println("The node still leads " + remaining + " raft groups.");
                 out().flush();
@@ -79,7 +83,11 @@ final class DrainCommand extends AdminCommand {
                 return ExitCode.FAILED;
             }
         }
-        printResult(response, "node " + NodeDisplayName.of(response, node) + " is drained: it leads no raft group that has other voters");
+        printResult(
+                response,
+                "node "
+                        + NodeDisplayName.of(response, node)
+                        + " is drained: it leads no raft group that has other voters");
         return ExitCode.OK;
     }
 
@@ -114,7 +122,9 @@ final class DrainCommand extends AdminCommand {
     /// Counts the raft groups that the node leads and that have other voters.
     private static long countLedGroups(AdminClient client, @Nullable Object nodeId) {
         return CliJson.list(client.get("/cluster"), "groups").stream()
-                .filter(group -> String.valueOf(CliJson.member(group, "leader")).equals("" + nodeId))
+                .filter(
+                        group ->
+                                String.valueOf(CliJson.member(group, "leader")).equals("" + nodeId))
                 .filter(group -> List.copyOf(CliJson.list(group, "voters")).size() > 1)
                 .count();
     }

@@ -2,8 +2,8 @@ package io.mainstay.cli.cluster;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -41,7 +41,8 @@ final class InviteNodeCommand extends AdminCommand {
             printResult(response, "");
             return ExitCode.OK;
         }
-        out().println("Run this on the new machine within one hour. The token is valid for one node:");
+        out().println(
+                        "Run this on the new machine within one hour. The token is valid for one node:");
         out().println();
         out().println(joinCommand(response));
         if (CliJson.member(response, "note") instanceof String note && !note.isEmpty()) {

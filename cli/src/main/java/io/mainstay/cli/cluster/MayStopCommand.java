@@ -2,8 +2,8 @@ package io.mainstay.cli.cluster;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 
 import picocli.CommandLine.Command;
@@ -26,8 +26,11 @@ final class MayStopCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        Object response = client.get("/cluster/nodes/" + AdminClient.encodeSegment(node) + "/may-stop");
+        Object response =
+                client.get("/cluster/nodes/" + AdminClient.encodeSegment(node) + "/may-stop");
         printResult(response, TextTable.printableMessage(CliJson.member(response, "sentence")));
-        return Boolean.TRUE.equals(CliJson.member(response, "mayStop")) ? ExitCode.OK : ExitCode.FAILED;
+        return Boolean.TRUE.equals(CliJson.member(response, "mayStop"))
+                ? ExitCode.OK
+                : ExitCode.FAILED;
     }
 }

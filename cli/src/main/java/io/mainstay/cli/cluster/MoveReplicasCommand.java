@@ -3,8 +3,8 @@ package io.mainstay.cli.cluster;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -42,10 +42,7 @@ final class MoveReplicasCommand extends AdminCommand {
 
     private static final int MAX_POLLS_WITHOUT_MOVE = 5;
 
-    @Parameters(
-            paramLabel = "NODE",
-            arity = "0..1",
-            description = "Name or id of the source node.")
+    @Parameters(paramLabel = "NODE", arity = "0..1", description = "Name or id of the source node.")
     private String node = "";
 
     @Option(names = "--to", paramLabel = "NODE", description = "Name or id of the target node.")
@@ -75,10 +72,12 @@ final class MoveReplicasCommand extends AdminCommand {
                                 + " status'");
             }
             if (node.isEmpty()) {
-                throw new CliException(ExitCode.USAGE, "--undo requires the source node: NODE --undo");
+                throw new CliException(
+                        ExitCode.USAGE, "--undo requires the source node: NODE --undo");
             }
             printResult(
-                    client.put("/cluster/nodes/" + AdminClient.encodeSegment(node) + "/copies", null),
+                    client.put(
+                            "/cluster/nodes/" + AdminClient.encodeSegment(node) + "/copies", null),
                     "move cancelled: node " + TextTable.text(node) + " keeps its replicas");
             return ExitCode.OK;
         }
@@ -188,12 +187,15 @@ final class MoveReplicasCommand extends AdminCommand {
             }
             Object from = CliJson.member(move, "from");
             boolean sourceReleased = Boolean.FALSE.equals(hasReplicas(cluster, from));
-            if (sourceReleased && Boolean.TRUE.equals(hasReplicas(cluster, CliJson.member(move, "to")))) {
+            if (sourceReleased
+                    && Boolean.TRUE.equals(hasReplicas(cluster, CliJson.member(move, "to")))) {
                 return;
             }
             // A lagging node may not know about the move yet.
             pollsWithoutMove =
-                    cluster == null || sourceReleased || Objects.equals(CliJson.member(cluster, "movingFrom"), from)
+                    cluster == null
+                                    || sourceReleased
+                                    || Objects.equals(CliJson.member(cluster, "movingFrom"), from)
                             ? 0
                             : pollsWithoutMove + 1;
             if (pollsWithoutMove > MAX_POLLS_WITHOUT_MOVE) {
@@ -203,7 +205,9 @@ final class MoveReplicasCommand extends AdminCommand {
                                 .formatted(TextTable.text(CliJson.member(move, "fromName"))));
             }
             String state =
-                    CliJson.member(cluster, "moving") instanceof String message ? TextTable.printableMessage(message) : "";
+                    CliJson.member(cluster, "moving") instanceof String message
+                            ? TextTable.printableMessage(message)
+                            : "";
             if (printsProgress() && !state.isEmpty() && !state.equals(previousState)) {
                 out().println(state);
                 out().flush();
@@ -213,7 +217,8 @@ final class MoveReplicasCommand extends AdminCommand {
                 TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new CliException(ExitCode.INTERRUPTED, "interrupted; the move continues in the background");
+                throw new CliException(
+                        ExitCode.INTERRUPTED, "interrupted; the move continues in the background");
             }
         }
     }

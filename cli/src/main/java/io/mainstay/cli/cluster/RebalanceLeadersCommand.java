@@ -2,8 +2,8 @@ package io.mainstay.cli.cluster;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -31,15 +31,16 @@ final class RebalanceLeadersCommand extends AdminCommand {
     @Option(names = "--dry-run", description = "Shows the plan and changes nothing.")
     private boolean dryRun;
 
-    @Option(names = "--undo", description = "Restores the default: each node leads the same number of raft groups.")
+    @Option(
+            names = "--undo",
+            description = "Restores the default: each node leads the same number of raft groups.")
     private boolean undo;
 
     @Option(
             names = "--seconds",
             paramLabel = "N",
             defaultValue = "5",
-            description =
-                    "Measurement period, 1 to 60 (default 5). Above 5, also raise --timeout.")
+            description = "Measurement period, 1 to 60 (default 5). Above 5, also raise --timeout.")
     private int seconds;
 
     @Override
@@ -49,7 +50,9 @@ final class RebalanceLeadersCommand extends AdminCommand {
                         "/cluster/rebalance",
                         Map.of("seconds", seconds, "byTurns", undo, "dryRun", dryRun));
         if (undo) {
-            printResult(response, "restored the default: each node leads the same number of raft groups");
+            printResult(
+                    response,
+                    "restored the default: each node leads the same number of raft groups");
         } else if (isJsonOutput() || CliJson.list(response, "moves").isEmpty()) {
             printResult(response, "the load is already balanced: nothing to change");
         } else {

@@ -3,8 +3,8 @@ package io.mainstay.cli.cluster;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -41,7 +41,8 @@ final class RemoveNodeCommand extends AdminCommand {
 
     @Option(
             names = "--lose-data",
-            description = "Proceeds even if queues, topics or transactions have no replica on another node.")
+            description =
+                    "Proceeds even if queues, topics or transactions have no replica on another node.")
     private boolean loseData;
 
     @Option(names = "--yes", description = "Skips the confirmation prompt.")
@@ -68,10 +69,14 @@ final class RemoveNodeCommand extends AdminCommand {
                     ExitCode.CONFLICT,
                     "nothing was changed: some data exists only on this node; pass --lose-data to accept its loss");
         }
-        confirm(yes, "Permanently remove node " + NodeDisplayName.of(plan, node) + " from the cluster?");
+        confirm(
+                yes,
+                "Permanently remove node " + NodeDisplayName.of(plan, node) + " from the cluster?");
         Object response = client.delete(path + "?lose-data=" + loseData);
         awaitVoterRemoval(client, CliJson.member(response, "node"));
-        printResult(response, "node " + NodeDisplayName.of(plan, node) + " was removed from the cluster");
+        printResult(
+                response,
+                "node " + NodeDisplayName.of(plan, node) + " was removed from the cluster");
         return ExitCode.OK;
     }
 

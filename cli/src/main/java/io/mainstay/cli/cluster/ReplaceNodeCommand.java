@@ -3,8 +3,8 @@ package io.mainstay.cli.cluster;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -43,7 +43,9 @@ final class ReplaceNodeCommand extends AdminCommand {
     @Option(names = "--dry-run", description = "Shows the plan and changes nothing.")
     private boolean dryRun;
 
-    @Option(names = "--undo", description = "Cancels the replacement if the node has not been removed yet.")
+    @Option(
+            names = "--undo",
+            description = "Cancels the replacement if the node has not been removed yet.")
     private boolean undo;
 
     @Option(
@@ -51,7 +53,9 @@ final class ReplaceNodeCommand extends AdminCommand {
             description = "Proceeds even if queues have no replica on another node. They are lost.")
     private boolean loseData;
 
-    @Option(names = "--no-wait", description = "Starts the replacement and returns without waiting.")
+    @Option(
+            names = "--no-wait",
+            description = "Starts the replacement and returns without waiting.")
     private boolean noWait;
 
     @Option(
@@ -74,7 +78,11 @@ final class ReplaceNodeCommand extends AdminCommand {
                         "--undo cannot be combined with --dry-run; see 'mainstay cluster"
                                 + " status'");
             }
-            printResult(client.delete(path + "/replaced"), "replacement cancelled: node " + TextTable.text(node) + " stays in the cluster");
+            printResult(
+                    client.delete(path + "/replaced"),
+                    "replacement cancelled: node "
+                            + TextTable.text(node)
+                            + " stays in the cluster");
             return ExitCode.OK;
         }
         Object plan = client.get(path + "/replacement");
@@ -150,11 +158,14 @@ final class ReplaceNodeCommand extends AdminCommand {
             }
             // A lagging node may not know about the replacement yet.
             pollsNotLeaving =
-                    Boolean.FALSE.equals(CliJson.member(member.get(), "leaving")) ? pollsNotLeaving + 1 : 0;
+                    Boolean.FALSE.equals(CliJson.member(member.get(), "leaving"))
+                            ? pollsNotLeaving + 1
+                            : 0;
             if (pollsNotLeaving > MAX_POLLS_NOT_LEAVING) {
                 throw new CliException(
                         ExitCode.CONFLICT,
-                        "the replacement was cancelled: node %s stays in the cluster".formatted(TextTable.text(node)));
+                        "the replacement was cancelled: node %s stays in the cluster"
+                                .formatted(TextTable.text(node)));
             }
             long votes =
                     CliJson.list(cluster, "groups").stream()
@@ -173,7 +184,9 @@ final class ReplaceNodeCommand extends AdminCommand {
                 TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new CliException(ExitCode.INTERRUPTED, "interrupted; the replacement continues in the background");
+                throw new CliException(
+                        ExitCode.INTERRUPTED,
+                        "interrupted; the replacement continues in the background");
             }
         }
     }

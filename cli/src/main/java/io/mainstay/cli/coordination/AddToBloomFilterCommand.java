@@ -2,8 +2,8 @@ package io.mainstay.cli.coordination;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -70,7 +70,8 @@ final class AddToBloomFilterCommand extends AdminCommand {
         if (!batch.isEmpty() || response == null) {
             response = add(client, batch);
         }
-        printResult(response, "%s: %s added so far".formatted(name, CliJson.member(response, "added")));
+        printResult(
+                response, "%s: %s added so far".formatted(name, CliJson.member(response, "added")));
         return ExitCode.OK;
     }
 

@@ -8,7 +8,11 @@ import picocli.CommandLine.Option;
         name = "filter",
         description =
                 "Bloom filters: compact key sets with no false negatives and about one false positive in 100 lookups.",
-        subcommands = {AddToBloomFilterCommand.class, QueryBloomFilterCommand.class, DeleteBloomFilterCommand.class},
+        subcommands = {
+            AddToBloomFilterCommand.class,
+            QueryBloomFilterCommand.class,
+            DeleteBloomFilterCommand.class
+        },
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {

@@ -8,7 +8,11 @@ import picocli.CommandLine.Option;
         name = "cache",
         description =
                 "Shared cache: one client loads a missing key while the others wait. Services use it through the Java library or HTTP.",
-        subcommands = {GetCacheEntryCommand.class, SetCacheEntryCommand.class, DeleteCacheEntryCommand.class},
+        subcommands = {
+            GetCacheEntryCommand.class,
+            SetCacheEntryCommand.class,
+            DeleteCacheEntryCommand.class
+        },
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {

@@ -2,8 +2,8 @@ package io.mainstay.cli.coordination;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +34,8 @@ final class CliLockSession implements AutoCloseable {
     CliLockSession(AdminClient client, String name, int requestedTimeoutMs) {
         this.client = client;
         this.path = "/coordination/locks/" + AdminClient.encodeSegment(name);
-        Object created = client.post("/coordination/sessions", Map.of("timeoutMs", requestedTimeoutMs));
+        Object created =
+                client.post("/coordination/sessions", Map.of("timeoutMs", requestedTimeoutMs));
         this.session = String.valueOf(CliJson.member(created, "session"));
         this.sessionTimeoutMs = (int) ZnodeTreeOptions.number(created, "timeoutMs");
         this.heartbeatThread = Thread.ofVirtual().name("mainstay-lock").start(this::sendHeartbeats);
@@ -52,7 +53,8 @@ final class CliLockSession implements AutoCloseable {
                 lastRenewedNanos = sentNanos;
             } catch (CliException failure) {
                 boolean expired = failure.exitCode() == ExitCode.NOT_FOUND;
-                if (expired || System.nanoTime() - lastRenewedNanos > sessionTimeoutMs * 1_000_000L) {
+                if (expired
+                        || System.nanoTime() - lastRenewedNanos > sessionTimeoutMs * 1_000_000L) {
                     markLost();
                     return;
                 }

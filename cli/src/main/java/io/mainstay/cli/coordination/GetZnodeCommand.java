@@ -2,8 +2,8 @@ package io.mainstay.cli.coordination;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,7 +32,9 @@ final class GetZnodeCommand extends AdminCommand {
             System.out.writeBytes(Base64.getDecoder().decode(bytes));
             System.out.flush();
         } else {
-            printResult(response, String.valueOf(CliJson.member(response, "text") instanceof String t ? t : ""));
+            printResult(
+                    response,
+                    String.valueOf(CliJson.member(response, "text") instanceof String t ? t : ""));
         }
         return ExitCode.OK;
     }

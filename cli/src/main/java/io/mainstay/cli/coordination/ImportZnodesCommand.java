@@ -41,7 +41,10 @@ final class ImportZnodesCommand extends AdminCommand {
 
     @Mixin private ZnodeTreeOptions znodes = new ZnodeTreeOptions();
 
-    @Parameters(arity = "0..1", paramLabel = "HOST:PORT", description = "Address of a running ZooKeeper.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "HOST:PORT",
+            description = "Address of a running ZooKeeper.")
     private @Nullable String from;
 
     @Option(
@@ -78,7 +81,10 @@ final class ImportZnodesCommand extends AdminCommand {
                     "Deletes znodes within the imported subtrees that the source does not have.")
     private boolean prune;
 
-    @Option(names = "--merge", description = "Keeps znodes within the imported subtrees that the source does not have.")
+    @Option(
+            names = "--merge",
+            description =
+                    "Keeps znodes within the imported subtrees that the source does not have.")
     private boolean merge;
 
     @Override
@@ -168,7 +174,8 @@ final class ImportZnodesCommand extends AdminCommand {
         int colon = address.lastIndexOf(':');
         String host = colon < 0 ? address : address.substring(0, colon);
         try (ZooKeeperServerReader server =
-                new ZooKeeperServerReader(host, colon < 0 ? PORT : parsePort(address.substring(colon + 1)))) {
+                new ZooKeeperServerReader(
+                        host, colon < 0 ? PORT : parsePort(address.substring(colon + 1)))) {
             if (auth != null) {
                 server.authenticate(auth);
             }

@@ -2,8 +2,8 @@ package io.mainstay.cli.coordination;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.ListOptions;
 import io.mainstay.cli.TextTable;
 
@@ -17,7 +17,8 @@ import java.util.List;
 /// `mainstay locks`
 @Command(
         name = "locks",
-        description = "Lists the holders of locks, semaphores and leader elections, and the number of waiters.",
+        description =
+                "Lists the holders of locks, semaphores and leader elections, and the number of waiters.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay locks", "  mainstay locks --watch"})
 final class ListLocksCommand extends AdminCommand {

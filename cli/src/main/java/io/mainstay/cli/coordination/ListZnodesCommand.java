@@ -2,8 +2,8 @@ package io.mainstay.cli.coordination;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -25,7 +25,10 @@ final class ListZnodesCommand extends AdminCommand {
 
     @Mixin private ZnodeTreeOptions znodes = new ZnodeTreeOptions();
 
-    @Parameters(arity = "0..1", paramLabel = "PATH", description = "Path of the znode (default: /).")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "PATH",
+            description = "Path of the znode (default: /).")
     private String path = "/";
 
     @Override

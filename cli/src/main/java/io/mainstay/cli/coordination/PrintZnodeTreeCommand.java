@@ -24,7 +24,10 @@ final class PrintZnodeTreeCommand extends AdminCommand {
 
     @Mixin private ZnodeTreeOptions znodes = new ZnodeTreeOptions();
 
-    @Parameters(arity = "0..1", paramLabel = "PATH", description = "Path of the znode (default: /).")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "PATH",
+            description = "Path of the znode (default: /).")
     private String path = "/";
 
     @Option(

@@ -2,8 +2,8 @@ package io.mainstay.cli.coordination;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -28,7 +28,9 @@ final class QueryBloomFilterCommand extends AdminCommand {
         Object response =
                 client.get(
                         "/coordination/filters/%s?key=%s"
-                                .formatted(AdminClient.encodeSegment(name), AdminClient.encodeSegment(key)));
+                                .formatted(
+                                        AdminClient.encodeSegment(name),
+                                        AdminClient.encodeSegment(key)));
         boolean mightContain = Boolean.TRUE.equals(CliJson.member(response, "mayHave"));
         printResult(response, mightContain ? "perhaps" : "no");
         return mightContain ? ExitCode.OK : ExitCode.FAILED;

@@ -3,8 +3,8 @@ package io.mainstay.cli.coordination;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -44,7 +44,9 @@ final class SetCacheEntryCommand extends AdminCommand {
                         GetCacheEntryCommand.path(cache, key),
                         Map.of("value", text, "ttlMs", (long) seconds * MILLIS_PER_SECOND));
         if (!Boolean.TRUE.equals(CliJson.member(response, "kept"))) {
-            throw new CliException(ExitCode.FAILED, "the entry was not stored: the cache cannot be updated at the moment");
+            throw new CliException(
+                    ExitCode.FAILED,
+                    "the entry was not stored: the cache cannot be updated at the moment");
         }
         printResult(response, key + " is set");
         return ExitCode.OK;

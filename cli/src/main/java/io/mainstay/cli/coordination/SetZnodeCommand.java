@@ -28,16 +28,17 @@ final class SetZnodeCommand extends AdminCommand {
     @Parameters(index = "0", paramLabel = "PATH", description = "Path of the znode.")
     private String path = "";
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "TEXT", description = "Data of the znode.")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "TEXT",
+            description = "Data of the znode.")
     private String text = "";
 
     @Option(names = "--parents", description = "Creates missing parent znodes.")
     private boolean parents;
 
-    @Option(
-            names = "--version",
-            paramLabel = "N",
-            description = "Expected version (default: any).")
+    @Option(names = "--version", paramLabel = "N", description = "Expected version (default: any).")
     private int version = -1;
 
     @Override

@@ -54,8 +54,7 @@ final class ZnodeImportSource {
     /// Records that a reserved path is skipped, and warns if it may hold user data.
     void noteSkipped(String path) {
         if (path.equals("/mainstay")) {
-            warn(
-                    "/mainstay is reserved and was not imported; select a subtree of it with --path");
+            warn("/mainstay is reserved and was not imported; select a subtree of it with --path");
         } else if (ZnodeRecord.parent(path).equals(QUOTAS)) {
             warn("quotas were not imported; --path " + QUOTAS + " imports them");
         }
@@ -99,7 +98,8 @@ final class ZnodeImportSource {
             problems.add(rootPath + " does not exist in the source, or is ephemeral");
         }
         for (ZnodeRecord znode : znodes.values()) {
-            if (!znode.path.equals(rootPath) && !znodes.containsKey(ZnodeRecord.parent(znode.path))) {
+            if (!znode.path.equals(rootPath)
+                    && !znodes.containsKey(ZnodeRecord.parent(znode.path))) {
                 problems.add(znode.path + " has no parent in the source");
             }
             if (znode.dataLength() > maxRequestBytes) {

@@ -40,7 +40,11 @@ final class ZnodeTreeOptions {
         while (true) {
             Object response =
                     client.get(
-                            znodePath(path) + "&limit=" + PAGE_SIZE + "&after=" + AdminClient.encodeSegment(after));
+                            znodePath(path)
+                                    + "&limit="
+                                    + PAGE_SIZE
+                                    + "&after="
+                                    + AdminClient.encodeSegment(after));
             List<?> items = CliJson.list(response, "items");
             for (Object item : items) {
                 String child = String.valueOf(CliJson.member(item, "path"));

@@ -44,8 +44,11 @@ final class ZnodeUploader {
                     rootExists = true;
                     boolean inSource = source.byPath().containsKey(existing.path);
                     if (existing.session != 0 && inSource) {
-                        problems.add(existing.path + " is an ephemeral znode of a client of this node");
-                    } else if (existing.session == 0 && !inSource && isInImportedSubtree(existing.path)) {
+                        problems.add(
+                                existing.path + " is an ephemeral znode of a client of this node");
+                    } else if (existing.session == 0
+                            && !inSource
+                            && isInImportedSubtree(existing.path)) {
                         leftovers.add(existing.path);
                     }
                 });
@@ -100,7 +103,8 @@ final class ZnodeUploader {
                     String difference = expected.difference(existing);
                     if (difference != null) {
                         problems.add(existing.path + " differs in its " + difference);
-                    } else if (Integer.compareUnsigned(existing.childrenCreated, expected.childrenCreated)
+                    } else if (Integer.compareUnsigned(
+                                            existing.childrenCreated, expected.childrenCreated)
                                     < 0
                             || existing.pzxid < expected.pzxid) {
                         problems.add(existing.path + " has a lower sequence counter or pzxid");
@@ -145,7 +149,9 @@ final class ZnodeUploader {
         List<?> items;
         do {
             Object page =
-                    client.post(api.bulkPath("export"), Map.of("path", source.rootPath, "after", after));
+                    client.post(
+                            api.bulkPath("export"),
+                            Map.of("path", source.rootPath, "after", after));
             maxRequestBytes = ZnodeTreeOptions.number(page, "maxRequestBytes");
             items = CliJson.list(page, "items");
             for (Object item : items) {

@@ -134,7 +134,8 @@ final class ZooKeeperServerReader implements AutoCloseable {
         requestRead(GET_CHILDREN, ZnodeImportSource.QUOTAS);
         JuteInput response = readFrame();
         if (readHeader(response) == 0) {
-            response.readStrings().forEach(name -> tree.noteSkipped(ZnodeImportSource.QUOTAS + "/" + name));
+            response.readStrings()
+                    .forEach(name -> tree.noteSkipped(ZnodeImportSource.QUOTAS + "/" + name));
         }
     }
 
@@ -206,7 +207,10 @@ final class ZooKeeperServerReader implements AutoCloseable {
         try {
             int length = in.readInt();
             if (length < 0 || length > MAX_RESPONSE_BYTES) {
-                throw new IOException("invalid response length of " + length + " bytes: is this a ZooKeeper server?");
+                throw new IOException(
+                        "invalid response length of "
+                                + length
+                                + " bytes: is this a ZooKeeper server?");
             }
             return new JuteInput(in.readExactly(length));
         } catch (EOFException closed) {
@@ -232,8 +236,12 @@ final class ZooKeeperServerReader implements AutoCloseable {
                     throw new IOException(
                             "no permission to read %s: pass --auth name:password, or use --data-dir"
                                     .formatted(subject));
-            case AUTH_FAILED -> throw new IOException("authentication failed: check the name and password in --auth");
-            default -> throw new IOException("ZooKeeper returned error %d for %s".formatted(error, subject));
+            case AUTH_FAILED ->
+                    throw new IOException(
+                            "authentication failed: check the name and password in --auth");
+            default ->
+                    throw new IOException(
+                            "ZooKeeper returned error %d for %s".formatted(error, subject));
         };
     }
 

@@ -32,8 +32,7 @@ final class CreateRouteCommand extends AdminCommand {
     @Parameters(
             index = "1",
             paramLabel = "URI",
-            description =
-                    "Upstream: http://host:port, or lb://service for a registered service.")
+            description = "Upstream: http://host:port, or lb://service for a registered service.")
     private String uri = "";
 
     @Option(
@@ -42,7 +41,10 @@ final class CreateRouteCommand extends AdminCommand {
             description = "A predicate; may be repeated, and all must match.")
     private List<String> predicates = new ArrayList<>();
 
-    @Option(names = "--do", paramLabel = "FILTER", description = "A filter for the request or response; may be repeated.")
+    @Option(
+            names = "--do",
+            paramLabel = "FILTER",
+            description = "A filter for the request or response; may be repeated.")
     private List<String> filters = new ArrayList<>();
 
     @Option(

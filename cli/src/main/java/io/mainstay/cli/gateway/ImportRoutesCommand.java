@@ -3,8 +3,8 @@ package io.mainstay.cli.gateway;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -63,7 +63,8 @@ final class ImportRoutesCommand extends AdminCommand {
     protected int run(AdminClient client) {
         byte[] bytes = read();
         StringBuilder path =
-                new StringBuilder("/gateway/import?file=" + AdminClient.encodeSegment(file.toString()));
+                new StringBuilder(
+                        "/gateway/import?file=" + AdminClient.encodeSegment(file.toString()));
         resolvePlaceholders(bytes)
                 .forEach(
                         (name, value) ->
@@ -73,7 +74,8 @@ final class ImportRoutesCommand extends AdminCommand {
         Object dryRunResult = client.postBytes(path + "&dryRun=true", bytes);
         List<?> problems = CliJson.list(dryRunResult, "problems");
         if (!isQuiet()) {
-            CliJson.list(dryRunResult, "notes").forEach(note -> err().println(TextTable.text(note)));
+            CliJson.list(dryRunResult, "notes")
+                    .forEach(note -> err().println(TextTable.text(note)));
         }
         if (!problems.isEmpty()) {
             List<String> messages = new ArrayList<>();
@@ -83,7 +85,9 @@ final class ImportRoutesCommand extends AdminCommand {
         }
         rejectUnreadSiblings(CliJson.list(dryRunResult, "profiles"));
         if (dryRun) {
-            printResult(dryRunResult, RouteChangeSummary.routeCount(dryRunResult) + " passed validation");
+            printResult(
+                    dryRunResult,
+                    RouteChangeSummary.routeCount(dryRunResult) + " passed validation");
             return ExitCode.OK;
         }
         Object response = client.postBytes(path.toString(), bytes);

@@ -2,8 +2,8 @@ package io.mainstay.cli.gateway;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.ListOptions;
 import io.mainstay.cli.TextTable;
 

@@ -21,7 +21,9 @@ final class RouteChangeSummary {
             if (count > 0) {
                 summary.append("; ").append(count).append(' ').append(kind);
                 if (count <= 5) {
-                    summary.append(" (").append(TextTable.text(CliJson.member(response, kind))).append(')');
+                    summary.append(" (")
+                            .append(TextTable.text(CliJson.member(response, kind)))
+                            .append(')');
                 }
             }
         }

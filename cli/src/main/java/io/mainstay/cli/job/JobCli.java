@@ -8,7 +8,8 @@ import picocli.CommandLine.Option;
 /// `mainstay job`
 @Command(
         name = "job",
-        description = "Manages scheduled (cron) jobs: HTTP calls to services, triggered once per cluster at each due time.",
+        description =
+                "Manages scheduled (cron) jobs: HTTP calls to services, triggered once per cluster at each due time.",
         subcommands = {SetJobCommand.class, ListJobsCommand.class, RemoveJobCommand.class},
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",

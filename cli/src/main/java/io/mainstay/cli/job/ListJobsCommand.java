@@ -2,8 +2,8 @@ package io.mainstay.cli.job;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.ListOptions;
 import io.mainstay.cli.TextTable;
 
@@ -15,7 +15,8 @@ import picocli.CommandLine.Mixin;
 /// `mainstay job list`
 @Command(
         name = "list",
-        description = "Lists the jobs with their next run time and the transaction of their last run.",
+        description =
+                "Lists the jobs with their next run time and the transaction of their last run.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay job list"})
 final class ListJobsCommand extends AdminCommand {
@@ -30,7 +31,8 @@ final class ListJobsCommand extends AdminCommand {
     }
 
     private static TextTable table(@Nullable Object response) {
-        TextTable table = new TextTable("name", "schedule", "zone", "target", "next", "last", "transaction");
+        TextTable table =
+                new TextTable("name", "schedule", "zone", "target", "next", "last", "transaction");
         for (Object item : CliJson.list(response, "items")) {
             table.row(
                     CliJson.member(item, "name"),

@@ -20,7 +20,9 @@ final class RemoveJobCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        printResult(client.delete("/jobs/" + AdminClient.encodeSegment(name)), "job " + name + " removed");
+        printResult(
+                client.delete("/jobs/" + AdminClient.encodeSegment(name)),
+                "job " + name + " removed");
         return ExitCode.OK;
     }
 }

@@ -57,7 +57,9 @@ final class SetJobCommand extends AdminCommand {
         body.put("zone", zone);
         body.put("target", target);
         body.put("payload", payload);
-        printResult(client.put("/jobs/" + AdminClient.encodeSegment(name), body), "job " + name + " is set");
+        printResult(
+                client.put("/jobs/" + AdminClient.encodeSegment(name), body),
+                "job " + name + " is set");
         return ExitCode.OK;
     }
 }

@@ -7,7 +7,11 @@ import picocli.CommandLine.Option;
 @Command(
         name = "group",
         description = "Manages Kafka consumer groups: committed offsets and consumer lag.",
-        subcommands = {ListConsumerGroupsCommand.class, ShowConsumerGroupCommand.class, ResetGroupOffsetsCommand.class},
+        subcommands = {
+            ListConsumerGroupsCommand.class,
+            ShowConsumerGroupCommand.class,
+            ResetGroupOffsetsCommand.class
+        },
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {

@@ -26,7 +26,8 @@ final class CreateTopicCommand extends AdminCommand {
     @Option(
             names = "--partitions",
             paramLabel = "N",
-            description = "Number of partitions, at least 1 (default: 1, or unchanged for an existing topic).")
+            description =
+                    "Number of partitions, at least 1 (default: 1, or unchanged for an existing topic).")
     private int partitions;
 
     @Option(

@@ -2,8 +2,8 @@ package io.mainstay.cli.log;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,8 @@ import java.time.Instant;
 /// `mainstay topic peek`
 @Command(
         name = "peek",
-        description = "Shows records of one partition without affecting consumers or their offsets.",
+        description =
+                "Shows records of one partition without affecting consumers or their offsets.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay topic peek orders",

@@ -2,8 +2,8 @@ package io.mainstay.cli.log;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -48,7 +48,9 @@ final class ResetGroupOffsetsCommand extends AdminCommand {
         Object response =
                 client.put(
                         "/messaging/groups/%s/topics/%s"
-                                .formatted(AdminClient.encodeSegment(name), AdminClient.encodeSegment(topic)),
+                                .formatted(
+                                        AdminClient.encodeSegment(name),
+                                        AdminClient.encodeSegment(topic)),
                         Map.of("to", to, "dryRun", dryRun));
         show(response, () -> table(response));
         return ExitCode.OK;

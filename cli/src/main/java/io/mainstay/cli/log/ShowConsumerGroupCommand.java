@@ -2,8 +2,8 @@ package io.mainstay.cli.log;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.ListOptions;
 import io.mainstay.cli.TextTable;
 
@@ -16,7 +16,8 @@ import picocli.CommandLine.Parameters;
 /// `mainstay group show`
 @Command(
         name = "show",
-        description = "Shows the committed offset, end offset and lag of a consumer group for each partition.",
+        description =
+                "Shows the committed offset, end offset and lag of a consumer group for each partition.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay group show billing --watch"})
 final class ShowConsumerGroupCommand extends AdminCommand {

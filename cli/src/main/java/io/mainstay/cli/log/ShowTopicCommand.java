@@ -2,8 +2,8 @@ package io.mainstay.cli.log;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -14,7 +14,8 @@ import picocli.CommandLine.Parameters;
 /// `mainstay topic show`
 @Command(
         name = "show",
-        description = "Shows the partitions of a topic with their start and end offsets. With -o json, also its configuration.",
+        description =
+                "Shows the partitions of a topic with their start and end offsets. With -o json, also its configuration.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay topic show orders"})
 final class ShowTopicCommand extends AdminCommand {

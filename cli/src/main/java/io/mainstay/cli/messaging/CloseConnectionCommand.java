@@ -21,7 +21,10 @@ import picocli.CommandLine.Parameters;
         })
 final class CloseConnectionCommand extends AdminCommand {
 
-    @Parameters(index = "0", paramLabel = "ID", description = "Connection id, from 'mainstay connection list'.")
+    @Parameters(
+            index = "0",
+            paramLabel = "ID",
+            description = "Connection id, from 'mainstay connection list'.")
     private String id = "";
 
     @Option(

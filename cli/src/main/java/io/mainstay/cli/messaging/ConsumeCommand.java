@@ -10,7 +10,8 @@ import picocli.CommandLine.Parameters;
 /// `mainstay consume`
 @Command(
         name = "consume",
-        description = "Consumes messages from a queue and prints them. They are removed from the queue.",
+        description =
+                "Consumes messages from a queue and prints them. They are removed from the queue.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay consume orders --count 10"})
 final class ConsumeCommand extends MessagingAdminCommand {

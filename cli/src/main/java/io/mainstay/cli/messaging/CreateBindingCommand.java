@@ -49,7 +49,8 @@ final class CreateBindingCommand extends MessagingAdminCommand {
         body.put("arguments", parseValues(arguments));
         printResult(
                 client.post(path("bindings"), body),
-                "bound %s to exchange %s with routing key '%s'".formatted(destination, source, key));
+                "bound %s to exchange %s with routing key '%s'"
+                        .formatted(destination, source, key));
         return ExitCode.OK;
     }
 }

@@ -32,7 +32,9 @@ final class CreateExchangeCommand extends MessagingAdminCommand {
     @Option(names = "--transient", description = "Not durable: does not survive a node restart.")
     private boolean transientExchange;
 
-    @Option(names = "--auto-delete", description = "Deletes the exchange when its last binding is removed.")
+    @Option(
+            names = "--auto-delete",
+            description = "Deletes the exchange when its last binding is removed.")
     private boolean autoDelete;
 
     @Option(names = "--internal", description = "Accepts messages only from other exchanges.")
@@ -52,7 +54,9 @@ final class CreateExchangeCommand extends MessagingAdminCommand {
         body.put("autoDelete", autoDelete);
         body.put("internal", internal);
         body.put("arguments", parseValues(arguments));
-        printResult(client.put(path("exchanges", exchange), body), "exchange " + exchange + " declared");
+        printResult(
+                client.put(path("exchanges", exchange), body),
+                "exchange " + exchange + " declared");
         return ExitCode.OK;
     }
 }

@@ -28,10 +28,16 @@ final class CreatePermissionCommand extends MessagingAdminCommand {
             description = "Resources that the user may declare and delete.")
     private String configure = "";
 
-    @Option(names = "--write", paramLabel = "PATTERN", description = "Resources that the user may publish to.")
+    @Option(
+            names = "--write",
+            paramLabel = "PATTERN",
+            description = "Resources that the user may publish to.")
     private String write = "";
 
-    @Option(names = "--read", paramLabel = "PATTERN", description = "Resources that the user may consume from.")
+    @Option(
+            names = "--read",
+            paramLabel = "PATTERN",
+            description = "Resources that the user may consume from.")
     private String read = "";
 
     @Override

@@ -49,7 +49,9 @@ final class CreatePolicyCommand extends MessagingAdminCommand {
             description = "If several policies match, the highest priority wins (default: 0).")
     private int priority;
 
-    @Option(names = "--operator", description = "Creates an operator policy, whose limits are upper bounds.")
+    @Option(
+            names = "--operator",
+            description = "Creates an operator policy, whose limits are upper bounds.")
     private boolean operator;
 
     @Override

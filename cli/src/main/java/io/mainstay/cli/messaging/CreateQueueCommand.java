@@ -36,7 +36,9 @@ final class CreateQueueCommand extends MessagingAdminCommand {
     @Option(names = "--transient", description = "Not durable: does not survive a node restart.")
     private boolean transientQueue;
 
-    @Option(names = "--auto-delete", description = "Deletes the queue when its last consumer unsubscribes.")
+    @Option(
+            names = "--auto-delete",
+            description = "Deletes the queue when its last consumer unsubscribes.")
     private boolean autoDelete;
 
     @Option(

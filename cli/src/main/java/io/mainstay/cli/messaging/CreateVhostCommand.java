@@ -15,8 +15,7 @@ import java.util.Map;
 /// `mainstay vhost create`
 @Command(
         name = "create",
-        description =
-                "Creates a virtual host, or updates its description and default queue type.",
+        description = "Creates a virtual host, or updates its description and default queue type.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay vhost create orders --description shop"})
 final class CreateVhostCommand extends MessagingAdminCommand {
@@ -30,7 +29,8 @@ final class CreateVhostCommand extends MessagingAdminCommand {
     @Option(
             names = "--default-queue-type",
             paramLabel = "TYPE",
-            description = "Type of queues that are declared without one: classic, quorum or stream.")
+            description =
+                    "Type of queues that are declared without one: classic, quorum or stream.")
     private @Nullable String queueType;
 
     @Override

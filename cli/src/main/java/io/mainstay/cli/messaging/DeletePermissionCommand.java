@@ -24,7 +24,9 @@ final class DeletePermissionCommand extends MessagingAdminCommand {
     @Override
     protected int run(AdminClient client) {
         confirm(yes, "This deletes the permissions of user " + user + ".");
-        printResult(client.delete(path("permissions", user)), "deleted the permissions of user " + user);
+        printResult(
+                client.delete(path("permissions", user)),
+                "deleted the permissions of user " + user);
         return ExitCode.OK;
     }
 }

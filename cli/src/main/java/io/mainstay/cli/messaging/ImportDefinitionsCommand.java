@@ -2,8 +2,8 @@ package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.JsonFileReader;
 import io.mainstay.cli.TextTable;
 
@@ -37,7 +37,9 @@ final class ImportDefinitionsCommand extends AdminCommand {
                 client.post(
                         "/messaging/definitions",
                         JsonFileReader.read(
-                                file, System.in, "expected a definitions export from RabbitMQ or Mainstay"));
+                                file,
+                                System.in,
+                                "expected a definitions export from RabbitMQ or Mainstay"));
         show(
                 response,
                 () -> {
@@ -50,7 +52,8 @@ final class ImportDefinitionsCommand extends AdminCommand {
         if (!isQuiet() && !CliJson.list(response, "closed").isEmpty()) {
             err().println(
                             "mainstay: Users now exist, so authentication is required on "
-                                    + TextTable.text(CliJson.member(response, "closed")).replace(",", ", ")
+                                    + TextTable.text(CliJson.member(response, "closed"))
+                                            .replace(",", ", ")
                                     + ": clients without credentials are rejected. Your credentials are guest/guest, unless the file sets another password for guest.");
         }
         return CliJson.list(response, "refused").isEmpty() ? ExitCode.OK : ExitCode.CONFLICT;

@@ -17,7 +17,10 @@ final class LimitCommandSupport {
     static TextTable table(@Nullable Object response, String ownerField, String title) {
         TextTable table = new TextTable(title, "limit", "max");
         for (Object item : CliJson.list(response, "items")) {
-            table.row(CliJson.member(item, ownerField), CliJson.member(item, "limit"), CliJson.member(item, "most"));
+            table.row(
+                    CliJson.member(item, ownerField),
+                    CliJson.member(item, "limit"),
+                    CliJson.member(item, "most"));
         }
         return table;
     }

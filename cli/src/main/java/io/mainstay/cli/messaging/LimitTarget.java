@@ -15,7 +15,11 @@ abstract class LimitTarget {
     abstract String limit();
 
     final String path() {
-        return basePath() + "/" + AdminClient.encodeSegment(name()) + "/" + AdminClient.encodeSegment(limit());
+        return basePath()
+                + "/"
+                + AdminClient.encodeSegment(name())
+                + "/"
+                + AdminClient.encodeSegment(limit());
     }
 
     /// A user limit.

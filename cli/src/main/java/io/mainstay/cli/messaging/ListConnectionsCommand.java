@@ -2,8 +2,8 @@ package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.ListOptions;
 import io.mainstay.cli.TextTable;
 
@@ -31,14 +31,16 @@ final class ListConnectionsCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        Object response = client.get("/messaging/connections?name=" + AdminClient.encodeSegment(find));
+        Object response =
+                client.get("/messaging/connections?name=" + AdminClient.encodeSegment(find));
         show(response, () -> table(response));
         return ExitCode.OK;
     }
 
     private static TextTable table(@Nullable Object response) {
         TextTable table =
-                new TextTable("id", "client", "address", "user", "virtual host", "state", "channels");
+                new TextTable(
+                        "id", "client", "address", "user", "virtual host", "state", "channels");
         for (Object item : CliJson.list(response, "items")) {
             table.row(
                     CliJson.member(item, "id"),

@@ -1,8 +1,8 @@
 package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.CliException;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;

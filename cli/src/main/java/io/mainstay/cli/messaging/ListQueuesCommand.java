@@ -1,8 +1,8 @@
 package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.AdminClient;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.ListOptions;
 import io.mainstay.cli.TextTable;
 
@@ -15,7 +15,8 @@ import picocli.CommandLine.Option;
 /// `mainstay queue list`
 @Command(
         name = "list",
-        description = "Lists the queues of a virtual host with their ready and unacked messages, size and consumers.",
+        description =
+                "Lists the queues of a virtual host with their ready and unacked messages, size and consumers.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay queue list",

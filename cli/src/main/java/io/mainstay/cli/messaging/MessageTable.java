@@ -11,7 +11,8 @@ final class MessageTable {
     private MessageTable() {}
 
     static TextTable of(@Nullable Object response) {
-        TextTable table = new TextTable("exchange", "routing key", "redelivered", "bytes", "payload");
+        TextTable table =
+                new TextTable("exchange", "routing key", "redelivered", "bytes", "payload");
         for (Object message : CliJson.list(response, "items")) {
             table.row(
                     CliJson.member(message, "exchange"),

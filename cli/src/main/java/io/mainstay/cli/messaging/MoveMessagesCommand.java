@@ -2,8 +2,8 @@ package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -56,7 +56,9 @@ final class MoveMessagesCommand extends MessagingAdminCommand {
             long batchMoved = number(response, "moved");
             // The first response bounds the total, so messages that arrive or return during the
             // move are not moved.
-            remaining = (moved == 0 ? Math.min(remaining, number(response, "ready")) : remaining) - batchMoved;
+            remaining =
+                    (moved == 0 ? Math.min(remaining, number(response, "ready")) : remaining)
+                            - batchMoved;
             moved += batchMoved;
             stopReason = String.valueOf(CliJson.member(response, "stopped"));
             if (batchMoved == 0) {

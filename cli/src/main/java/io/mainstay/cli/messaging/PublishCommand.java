@@ -2,8 +2,8 @@ package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +47,8 @@ final class PublishCommand extends MessagingAdminCommand {
     @Option(
             names = "--file",
             paramLabel = "FILE",
-            description = "Reads a message body from this file; - is standard input. May be repeated.")
+            description =
+                    "Reads a message body from this file; - is standard input. May be repeated.")
     private List<String> files = List.of();
 
     @Option(names = "--lines", description = "Publishes each input line as a message.")
@@ -71,10 +72,16 @@ final class PublishCommand extends MessagingAdminCommand {
             description = "One header; may be repeated.")
     private Map<String, String> headers = new LinkedHashMap<>();
 
-    @Option(names = "--content-type", paramLabel = "TYPE", description = "Content type, such as text/plain.")
+    @Option(
+            names = "--content-type",
+            paramLabel = "TYPE",
+            description = "Content type, such as text/plain.")
     private @Nullable String contentType;
 
-    @Option(names = "--priority", paramLabel = "N", description = "Message priority, 0 to 255 (default: 0).")
+    @Option(
+            names = "--priority",
+            paramLabel = "N",
+            description = "Message priority, 0 to 255 (default: 0).")
     private @Nullable Integer priority;
 
     @Option(
@@ -113,10 +120,12 @@ final class PublishCommand extends MessagingAdminCommand {
         Object response = client.post(path("publish"), message(Map.of("payload", text)));
         String queues = String.valueOf(CliJson.member(response, "queues"));
         if (queues.equals("0")) {
-            printResult(response, "message unroutable: no binding matches routing key '" + key + "'");
+            printResult(
+                    response, "message unroutable: no binding matches routing key '" + key + "'");
             return ExitCode.NOT_FOUND;
         }
-        printResult(response, "published to " + queues + (queues.equals("1") ? " queue" : " queues"));
+        printResult(
+                response, "published to " + queues + (queues.equals("1") ? " queue" : " queues"));
         return ExitCode.OK;
     }
 

@@ -1,8 +1,8 @@
 package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.CliException;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
@@ -94,8 +94,7 @@ record PublishInputReader(List<String> files, boolean linePerMessage, boolean js
 
     private static Map<String, Object> toRepublish(Object message) {
         if (Boolean.TRUE.equals(CliJson.member(message, "truncated"))) {
-            throw new CliException(
-                    ExitCode.USAGE, "an input message has a truncated body");
+            throw new CliException(ExitCode.USAGE, "an input message has a truncated body");
         }
         if (!(message instanceof Map<?, ?> fields) || !fields.containsKey("payload")) {
             throw new CliException(ExitCode.USAGE, "an input message has no payload");
@@ -114,7 +113,10 @@ record PublishInputReader(List<String> files, boolean linePerMessage, boolean js
         if (bytes.length > MAX_BYTES) {
             throw new CliException(
                     ExitCode.USAGE,
-                    file + " is larger than " + MAX_BYTES + " bytes: publish larger messages over AMQP");
+                    file
+                            + " is larger than "
+                            + MAX_BYTES
+                            + " bytes: publish larger messages over AMQP");
         }
         try {
             String text =

@@ -1,8 +1,8 @@
 package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.AdminClient;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -26,7 +26,9 @@ final class PurgeQueueCommand extends MessagingAdminCommand {
     protected int run(AdminClient client) {
         confirm(yes, "This purges the ready messages of queue " + queue + ".");
         Object response = client.post(path("queues", queue, "purge"), null);
-        printResult(response, "purged " + CliJson.member(response, "messages") + " messages from " + queue);
+        printResult(
+                response,
+                "purged " + CliJson.member(response, "messages") + " messages from " + queue);
         return ExitCode.OK;
     }
 }

@@ -28,7 +28,8 @@ abstract class SetLimitCommand extends AdminCommand {
 
     @Command(
             name = "set",
-            description = "Sets a user limit. Existing connections and channels above it stay open. Requires the ADMIN role.",
+            description =
+                    "Sets a user limit. Existing connections and channels above it stay open. Requires the ADMIN role.",
             footerHeading = "%nExamples:%n",
             footer = {"  mainstay user limit set orders-service max-channels 100 --user root"})
     static final class OfUser extends SetLimitCommand {

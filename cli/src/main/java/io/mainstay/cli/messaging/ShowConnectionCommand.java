@@ -16,7 +16,10 @@ import picocli.CommandLine.Parameters;
         footer = {"  mainstay connection show node-1.ab12cd34ef56 -o json"})
 final class ShowConnectionCommand extends AdminCommand {
 
-    @Parameters(index = "0", paramLabel = "ID", description = "Connection id, from 'mainstay connection list'.")
+    @Parameters(
+            index = "0",
+            paramLabel = "ID",
+            description = "Connection id, from 'mainstay connection list'.")
     private String id = "";
 
     @Override

@@ -2,8 +2,8 @@ package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 
 import picocli.CommandLine.Command;
@@ -15,7 +15,8 @@ import java.util.Map;
 /// `mainstay permission show`
 @Command(
         name = "show",
-        description = "Shows the permissions of a user in all virtual hosts. Requires the ADMIN role.",
+        description =
+                "Shows the permissions of a user in all virtual hosts. Requires the ADMIN role.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay permission show orders-service --user root"})
 final class ShowPermissionCommand extends MessagingAdminCommand {

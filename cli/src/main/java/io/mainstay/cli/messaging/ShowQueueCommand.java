@@ -1,8 +1,8 @@
 package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.AdminClient;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,8 @@ import java.util.Map;
 /// `mainstay queue show`
 @Command(
         name = "show",
-        description = "Shows the details of a queue and its consumers, with the offset and lag of stream consumers.",
+        description =
+                "Shows the details of a queue and its consumers, with the offset and lag of stream consumers.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay queue show orders"})
 final class ShowQueueCommand extends MessagingAdminCommand {
@@ -30,7 +31,8 @@ final class ShowQueueCommand extends MessagingAdminCommand {
         Object response = client.get(path("queues", queue));
         List<?> consumers =
                 CliJson.list(
-                        client.get(path("consumers") + "&queue=" + AdminClient.encodeSegment(queue)),
+                        client.get(
+                                path("consumers") + "&queue=" + AdminClient.encodeSegment(queue)),
                         "items");
         Map<Object, Object> all = new LinkedHashMap<>();
         if (response instanceof Map<?, ?> fields) {
@@ -44,7 +46,9 @@ final class ShowQueueCommand extends MessagingAdminCommand {
     private static TextTable table(@Nullable Object response, List<?> consumers) {
         TextTable table = new TextTable("field", "value").addFlattened("", response);
         for (Object consumer : consumers) {
-            table.row("consumer " + TextTable.text(CliJson.member(consumer, "tag")), describeConsumer(consumer));
+            table.row(
+                    "consumer " + TextTable.text(CliJson.member(consumer, "tag")),
+                    describeConsumer(consumer));
         }
         return table;
     }

@@ -2,8 +2,8 @@ package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -20,7 +20,10 @@ import java.util.function.UnaryOperator;
 ///
 /// @param collectionPath builds the API path of a collection
 /// @param resourcePath builds the API path of one named resource
-record TailBindingPlanner(AdminClient client, UnaryOperator<String> collectionPath, BinaryOperator<String> resourcePath) {
+record TailBindingPlanner(
+        AdminClient client,
+        UnaryOperator<String> collectionPath,
+        BinaryOperator<String> resourcePath) {
 
     /// This exchange type routes each message to one queue, so an extra binding would take messages
     /// from the other queues.
@@ -84,7 +87,12 @@ record TailBindingPlanner(AdminClient client, UnaryOperator<String> collectionPa
     }
 
     private List<?> bindings(String side, String name) {
-        String path = collectionPath.apply("bindings") + "&" + side + "=" + AdminClient.encodeSegment(name);
+        String path =
+                collectionPath.apply("bindings")
+                        + "&"
+                        + side
+                        + "="
+                        + AdminClient.encodeSegment(name);
         return CliJson.list(client.get(path), "items");
     }
 
@@ -95,7 +103,8 @@ record TailBindingPlanner(AdminClient client, UnaryOperator<String> collectionPa
         String type =
                 declared.equals("x-delayed-message")
                         ? String.valueOf(
-                                CliJson.member(CliJson.member(response, "arguments"), "x-delayed-type"))
+                                CliJson.member(
+                                        CliJson.member(response, "arguments"), "x-delayed-type"))
                         : declared;
         if (type.equals(CONSISTENT_HASH)) {
             throw new CliException(

@@ -2,11 +2,11 @@ package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
-import io.mainstay.cli.TimestampFormatter;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.PollDelay;
 import io.mainstay.cli.TextTable;
+import io.mainstay.cli.TimestampFormatter;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -78,7 +78,9 @@ final class TailCommand extends MessagingAdminCommand {
         }
         TailBindingPlanner planner = new TailBindingPlanner(client, this::path, this::path);
         List<Map<String, Object>> copied =
-                mirroredQueue.isEmpty() ? planner.forExchange(exchange, keys) : planner.forQueue(mirroredQueue);
+                mirroredQueue.isEmpty()
+                        ? planner.forExchange(exchange, keys)
+                        : planner.forQueue(mirroredQueue);
         byte[] random = new byte[8];
         new SecureRandom().nextBytes(random);
         String name = "mainstay.tail." + HexFormat.of().formatHex(random);

@@ -36,7 +36,8 @@ final class DeregisterInstanceCommand extends RegistryAdminCommand {
     @Override
     protected int run(AdminClient client) {
         confirm(yes, "This deregisters instance " + id + " of " + service + ".");
-        printResult(client.delete(instancePath(service, id)), "deregistered " + id + " of " + service);
+        printResult(
+                client.delete(instancePath(service, id)), "deregistered " + id + " of " + service);
         return ExitCode.OK;
     }
 }

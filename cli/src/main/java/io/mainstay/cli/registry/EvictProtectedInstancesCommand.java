@@ -31,10 +31,16 @@ final class EvictProtectedInstancesCommand extends RegistryAdminCommand {
     @Override
     protected int run(AdminClient client) {
         String target = service.isEmpty() ? "all services" : service;
-        confirm(yes, "This evicts the instances of " + target + " that have stopped sending heartbeats.");
-        String serviceFilter = service.isEmpty() ? "" : "&service=" + AdminClient.encodeSegment(service);
+        confirm(
+                yes,
+                "This evicts the instances of "
+                        + target
+                        + " that have stopped sending heartbeats.");
+        String serviceFilter =
+                service.isEmpty() ? "" : "&service=" + AdminClient.encodeSegment(service);
         printResult(
-                client.post("/registry/protection/release" + namespaceQuery() + serviceFilter, null),
+                client.post(
+                        "/registry/protection/release" + namespaceQuery() + serviceFilter, null),
                 "missing instances of " + target + " will be evicted");
         return ExitCode.OK;
     }

@@ -2,8 +2,8 @@ package io.mainstay.cli.registry;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,8 @@ import picocli.CommandLine.Parameters;
 /// `mainstay registry protect`
 @Command(
         name = "protect",
-        description = "Shows whether eviction protection (self-preservation) is suspending evictions and why, or turns it on or off.",
+        description =
+                "Shows whether eviction protection (self-preservation) is suspending evictions and why, or turns it on or off.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay registry protect", "  mainstay registry protect off --yes"})
 final class EvictionProtectionCommand extends RegistryAdminCommand {
@@ -34,7 +35,8 @@ final class EvictionProtectionCommand extends RegistryAdminCommand {
             return ExitCode.OK;
         }
         if (!newState.equals("on") && !newState.equals("off")) {
-            throw new CliException(ExitCode.USAGE, "\"" + newState + "\" is invalid; allowed: on, off");
+            throw new CliException(
+                    ExitCode.USAGE, "\"" + newState + "\" is invalid; allowed: on, off");
         }
         if (newState.equals("off")) {
             confirm(yes, "Without protection, a network partition may evict all instances.");

@@ -2,8 +2,8 @@ package io.mainstay.cli.registry;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.ListOptions;
 import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.TextTable;
@@ -24,7 +24,8 @@ import java.util.Set;
 /// `mainstay registry instances`
 @Command(
         name = "instances",
-        description = "Lists the instances of one service or of all, with their last heartbeat and remaining lease.",
+        description =
+                "Lists the instances of one service or of all, with their last heartbeat and remaining lease.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay registry instances ORDER",
@@ -46,7 +47,8 @@ final class ListInstancesCommand extends RegistryAdminCommand {
             names = "--status",
             paramLabel = "STATUS",
             split = ",",
-            description = "Only instances with these statuses, comma-separated: ${COMPLETION-CANDIDATES}.")
+            description =
+                    "Only instances with these statuses, comma-separated: ${COMPLETION-CANDIDATES}.")
     private Set<Status> statuses = Set.of();
 
     enum Status {
@@ -60,7 +62,9 @@ final class ListInstancesCommand extends RegistryAdminCommand {
     @Override
     protected int run(AdminClient client) {
         Object response =
-                service.isEmpty() ? listAllServices(client) : Map.of("items", matchingInstances(client, service));
+                service.isEmpty()
+                        ? listAllServices(client)
+                        : Map.of("items", matchingInstances(client, service));
         show(response, () -> table(response));
         return ExitCode.OK;
     }
@@ -69,7 +73,8 @@ final class ListInstancesCommand extends RegistryAdminCommand {
         List<Object> all = new ArrayList<>();
         for (Object one : CliJson.list(client.get(servicesPath()), "items")) {
             try {
-                all.addAll(matchingInstances(client, String.valueOf(CliJson.member(one, "service"))));
+                all.addAll(
+                        matchingInstances(client, String.valueOf(CliJson.member(one, "service"))));
             } catch (CliException failure) {
                 // The service's last instance may have deregistered in the meantime.
                 if (failure.exitCode() != ExitCode.NOT_FOUND) {

@@ -2,8 +2,8 @@ package io.mainstay.cli.registry;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.ListOptions;
 import io.mainstay.cli.TextTable;
 
@@ -15,7 +15,8 @@ import picocli.CommandLine.Mixin;
 /// `mainstay registry namespaces`
 @Command(
         name = "namespaces",
-        description = "Lists the namespaces that contain services and that you are authorized to see.",
+        description =
+                "Lists the namespaces that contain services and that you are authorized to see.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay registry namespaces", "  mainstay registry services -n team-a"})
 final class ListNamespacesCommand extends AdminCommand {

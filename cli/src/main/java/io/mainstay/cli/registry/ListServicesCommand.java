@@ -1,8 +1,8 @@
 package io.mainstay.cli.registry;
 
 import io.mainstay.cli.AdminClient;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.ListOptions;
 import io.mainstay.cli.TextTable;
 
@@ -47,7 +47,8 @@ final class ListServicesCommand extends RegistryAdminCommand {
     private static List<Object> withInstancesNotUp(@Nullable Object response) {
         List<Object> notUp = new ArrayList<>();
         for (Object service : CliJson.list(response, "items")) {
-            if (!Objects.equals(CliJson.member(service, "up"), CliJson.member(service, "instances"))) {
+            if (!Objects.equals(
+                    CliJson.member(service, "up"), CliJson.member(service, "instances"))) {
                 notUp.add(service);
             }
         }

@@ -50,7 +50,8 @@ final class OverrideInstanceStatusCommand extends RegistryAdminCommand {
     protected int run(AdminClient client) {
         String path = statusPath(service, id);
         if (status == Status.CLEAR) {
-            printResult(client.delete(path), "cleared the status override of " + id + " of " + service);
+            printResult(
+                    client.delete(path), "cleared the status override of " + id + " of " + service);
         } else {
             printResult(
                     client.put(path + "&value=" + status.name(), null),

@@ -56,7 +56,10 @@ final class RegisterInstanceCommand extends RegistryAdminCommand {
     @Option(names = "--zone", paramLabel = "NAME", description = "Zone (default: none).")
     private @Nullable String zone;
 
-    @Option(names = "--weight", paramLabel = "N", description = "Load balancing weight, 0 to 10000 (default 100).")
+    @Option(
+            names = "--weight",
+            paramLabel = "N",
+            description = "Load balancing weight, 0 to 10000 (default 100).")
     private @Nullable Integer weight;
 
     @Option(
@@ -68,7 +71,8 @@ final class RegisterInstanceCommand extends RegistryAdminCommand {
     @Option(
             names = "--lease",
             paramLabel = "SECONDS",
-            description = "Lease duration: expires after this long without a heartbeat, 1 to 86400 (default 86400).")
+            description =
+                    "Lease duration: expires after this long without a heartbeat, 1 to 86400 (default 86400).")
     private int leaseSeconds = MAX_LEASE_SECONDS;
 
     @Override

@@ -46,14 +46,17 @@ final class SetInstanceWeightCommand extends RegistryAdminCommand {
     protected int run(AdminClient client) {
         String path = instancePath(service, id, "weight");
         if (weight.equals(CLEAR)) {
-            printResult(client.delete(path), id + " of " + service + " uses its registered weight again");
+            printResult(
+                    client.delete(path),
+                    id + " of " + service + " uses its registered weight again");
         } else if (weight.matches("[0-9]{1,5}")) {
             printResult(
                     client.put(path + "&value=" + weight, null),
                     "set the weight of " + id + " of " + service + " to " + weight);
         } else {
             throw new CliException(
-                    ExitCode.USAGE, "\"" + weight + "\" is not a valid weight; allowed: 0 to 10000, clear");
+                    ExitCode.USAGE,
+                    "\"" + weight + "\" is not a valid weight; allowed: 0 to 10000, clear");
         }
         return ExitCode.OK;
     }

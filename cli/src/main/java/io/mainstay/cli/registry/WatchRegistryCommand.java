@@ -2,10 +2,10 @@ package io.mainstay.cli.registry;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
-import io.mainstay.cli.TimestampFormatter;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
+import io.mainstay.cli.TimestampFormatter;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -16,8 +16,7 @@ import java.util.stream.Stream;
 /// `mainstay registry watch`
 @Command(
         name = "watch",
-        description =
-                "Prints each registry change with its timestamp as it happens, until Ctrl-C.",
+        description = "Prints each registry change with its timestamp as it happens, until Ctrl-C.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay registry watch", "  mainstay registry watch -o json --count 10"})
 final class WatchRegistryCommand extends RegistryAdminCommand {

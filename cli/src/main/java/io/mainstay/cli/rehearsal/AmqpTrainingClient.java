@@ -136,7 +136,8 @@ public final class AmqpTrainingClient {
         send(BODY, 1, out -> out.write(new byte[BODY_BYTES]));
     }
 
-    private void sendMethod(int channel, int classId, int methodId, TrainingConnection.RequestWriter arguments)
+    private void sendMethod(
+            int channel, int classId, int methodId, TrainingConnection.RequestWriter arguments)
             throws IOException {
         send(
                 METHOD,
@@ -148,7 +149,8 @@ public final class AmqpTrainingClient {
                 });
     }
 
-    private void send(int type, int channel, TrainingConnection.RequestWriter payload) throws IOException {
+    private void send(int type, int channel, TrainingConnection.RequestWriter payload)
+            throws IOException {
         byte[] bytes = TrainingConnection.encode(payload);
         connection.send(
                 TrainingConnection.encode(

@@ -56,7 +56,8 @@ public final class KafkaTrainingClient {
         }
     }
 
-    private static void writeHeader(DataOutputStream out, int apiKey, int version) throws IOException {
+    private static void writeHeader(DataOutputStream out, int apiKey, int version)
+            throws IOException {
         out.writeShort(apiKey);
         out.writeShort(version);
         out.writeInt(1);

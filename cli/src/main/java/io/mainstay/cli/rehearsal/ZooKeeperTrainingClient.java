@@ -46,7 +46,8 @@ public final class ZooKeeperTrainingClient {
         }
     }
 
-    private static void writeHeader(DataOutputStream out, int opCode, String path) throws IOException {
+    private static void writeHeader(DataOutputStream out, int opCode, String path)
+            throws IOException {
         out.writeInt(1);
         out.writeInt(opCode);
         TrainingConnection.writeString(out, path);

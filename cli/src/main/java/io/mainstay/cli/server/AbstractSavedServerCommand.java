@@ -27,7 +27,8 @@ abstract class AbstractSavedServerCommand implements Callable<Integer> {
     public final Integer call() {
         CommandSpec injected = spec;
         if (injected == null) {
-            throw new IllegalStateException("The command was not created by picocli: no CommandSpec was injected");
+            throw new IllegalStateException(
+                    "The command was not created by picocli: no CommandSpec was injected");
         }
         PrintWriter out = injected.commandLine().getOut();
         run(SavedServerStore.load(), out);

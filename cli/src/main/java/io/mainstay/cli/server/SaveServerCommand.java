@@ -27,7 +27,9 @@ final class SaveServerCommand extends AdminCommand {
     @Parameters(paramLabel = "NAME", description = "Letters, digits, dots, dashes and underscores.")
     private String name = "";
 
-    @Option(names = "--use", description = "Makes it the default server, used when --server is omitted.")
+    @Option(
+            names = "--use",
+            description = "Makes it the default server, used when --server is omitted.")
     private boolean use;
 
     @Override
@@ -48,7 +50,10 @@ final class SaveServerCommand extends AdminCommand {
         }
         printResult(
                 null,
-                name + " now points to " + server.url() + (use ? " and is the default server" : ""));
+                name
+                        + " now points to "
+                        + server.url()
+                        + (use ? " and is the default server" : ""));
         return ExitCode.OK;
     }
 }

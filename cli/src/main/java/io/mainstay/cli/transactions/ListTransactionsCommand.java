@@ -2,11 +2,11 @@ package io.mainstay.cli.transactions;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.ListOptions;
-import io.mainstay.cli.TimestampFormatter;
 import io.mainstay.cli.TextTable;
+import io.mainstay.cli.TimestampFormatter;
 
 import org.jspecify.annotations.Nullable;
 
@@ -31,10 +31,14 @@ final class ListTransactionsCommand extends AdminCommand {
     @Option(names = "--open", description = "Only unfinished transactions.")
     private boolean open;
 
-    @Option(names = "--held-up", description = "Only stalled transactions: a branch call had no result.")
+    @Option(
+            names = "--held-up",
+            description = "Only stalled transactions: a branch call had no result.")
     private boolean stalled;
 
-    @Option(names = "--parked", description = "Only parked transactions, which wait for an operator.")
+    @Option(
+            names = "--parked",
+            description = "Only parked transactions, which wait for an operator.")
     private boolean parked;
 
     @Option(

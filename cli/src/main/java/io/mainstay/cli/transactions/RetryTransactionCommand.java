@@ -3,8 +3,8 @@ package io.mainstay.cli.transactions;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +17,8 @@ import java.util.Map;
 /// `mainstay transaction retry`
 @Command(
         name = "retry",
-        description = "Retries the waiting branch calls of a transaction immediately, including parked ones.",
+        description =
+                "Retries the waiting branch calls of a transaction immediately, including parked ones.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay transaction retry order-4711",
@@ -52,7 +53,8 @@ final class RetryTransactionCommand extends AdminCommand {
                 retry(client, String.valueOf(CliJson.member(each, "gid")));
                 count++;
             } catch (CliException failure) {
-                if (failure.exitCode() != ExitCode.CONFLICT && failure.exitCode() != ExitCode.NOT_FOUND) {
+                if (failure.exitCode() != ExitCode.CONFLICT
+                        && failure.exitCode() != ExitCode.NOT_FOUND) {
                     throw failure;
                 }
                 // The transaction has made progress in the meantime.

@@ -23,7 +23,9 @@ final class StopTransactionCommand extends TransactionOperationCommand {
 
     @Override
     protected int run(AdminClient client) {
-        confirm(yes, "Completed branches are not rolled back, and no further branch is called. Stop the transaction?");
+        confirm(
+                yes,
+                "Completed branches are not rolled back, and no further branch is called. Stop the transaction?");
         return operate(client, "stop", Map.of());
     }
 }

@@ -6,8 +6,7 @@ import picocli.CommandLine.Option;
 /// `mainstay transaction`
 @Command(
         name = "transaction",
-        description =
-                "Inspects distributed transactions, and repairs stalled ones.",
+        description = "Inspects distributed transactions, and repairs stalled ones.",
         subcommands = {
             ListTransactionsCommand.class,
             ShowTransactionCommand.class,

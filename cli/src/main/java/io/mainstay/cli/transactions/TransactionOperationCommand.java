@@ -2,8 +2,8 @@ package io.mainstay.cli.transactions;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -29,7 +29,9 @@ abstract class TransactionOperationCommand extends AdminCommand {
     final int operate(AdminClient client, String operation, Map<String, String> extraFields) {
         Map<String, Object> body = new LinkedHashMap<>(extraFields);
         body.put("reason", reason);
-        Object response = client.post("/transactions/" + AdminClient.encodeSegment(gid) + "/" + operation, body);
+        Object response =
+                client.post(
+                        "/transactions/" + AdminClient.encodeSegment(gid) + "/" + operation, body);
         printResult(response, gid + " is " + CliJson.member(response, "status"));
         return ExitCode.OK;
     }

@@ -32,7 +32,13 @@ final class AddTokenCommand extends UserAdminCommand {
         rejectQuiet("token", "");
         String path = tokenPath(name, label);
         Object response = replace ? client.put(path, null) : client.create(path, null);
-        printResult(response, "created token " + label + " for user " + name + secretLine(response, "token", "Token"));
+        printResult(
+                response,
+                "created token "
+                        + label
+                        + " for user "
+                        + name
+                        + secretLine(response, "token", "Token"));
         return ExitCode.OK;
     }
 }

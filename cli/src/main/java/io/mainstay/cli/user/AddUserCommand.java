@@ -1,8 +1,8 @@
 package io.mainstay.cli.user;
 
 import io.mainstay.cli.AdminClient;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 import io.mainstay.cli.access.LockoutWarnings;
 
@@ -49,7 +49,9 @@ final class AddUserCommand extends UserAdminCommand {
                     "Restricts the user to this namespace; may be repeated (default: all namespaces).")
     private List<String> namespaces = List.of();
 
-    @Option(names = "--yes", description = "Skips the confirmation prompt about clients that will be rejected.")
+    @Option(
+            names = "--yes",
+            description = "Skips the confirmation prompt about clients that will be rejected.")
     private boolean yes;
 
     @Mixin private NewPasswordOptions password = new NewPasswordOptions();

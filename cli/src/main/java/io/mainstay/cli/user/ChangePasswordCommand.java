@@ -13,7 +13,8 @@ import java.util.Map;
 /// `mainstay user password`
 @Command(
         name = "password",
-        description = "Changes a password. An ADMIN can change any user's, others only their own. Tokens stay valid.",
+        description =
+                "Changes a password. An ADMIN can change any user's, others only their own. Tokens stay valid.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay user password ann --user root             generates one and prints it once",
@@ -42,7 +43,9 @@ final class ChangePasswordCommand extends UserAdminCommand {
             body.put("current", current);
         }
         Object response = client.put(userPath(name) + "/password", body);
-        printResult(response, "changed the password of " + name + secretLine(response, "password", "Password"));
+        printResult(
+                response,
+                "changed the password of " + name + secretLine(response, "password", "Password"));
         return ExitCode.OK;
     }
 }

@@ -1,8 +1,8 @@
 package io.mainstay.cli.user;
 
 import io.mainstay.cli.AdminClient;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.ListOptions;
 import io.mainstay.cli.TextTable;
 
@@ -17,8 +17,7 @@ import java.time.temporal.ChronoUnit;
 /// `mainstay user list`
 @Command(
         name = "list",
-        description =
-                "Lists the users with their roles, namespaces and token labels.",
+        description = "Lists the users with their roles, namespaces and token labels.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay user list --user root", "  mainstay user list --user root -o json"})
 final class ListUsersCommand extends UserAdminCommand {
@@ -33,7 +32,8 @@ final class ListUsersCommand extends UserAdminCommand {
     }
 
     private static TextTable table(@Nullable Object response) {
-        TextTable table = new TextTable("user", "role", "namespaces", "tokens", "created", "changed");
+        TextTable table =
+                new TextTable("user", "role", "namespaces", "tokens", "created", "changed");
         for (Object user : CliJson.list(response, "items")) {
             table.row(
                     CliJson.member(user, "name"),
@@ -47,7 +47,9 @@ final class ListUsersCommand extends UserAdminCommand {
     }
 
     private static @Nullable Object namespaces(@Nullable Object user) {
-        return CliJson.list(user, "namespaces").isEmpty() ? "all" : CliJson.member(user, "namespaces");
+        return CliJson.list(user, "namespaces").isEmpty()
+                ? "all"
+                : CliJson.member(user, "namespaces");
     }
 
     private static @Nullable Object timestamp(@Nullable Object unixMs) {

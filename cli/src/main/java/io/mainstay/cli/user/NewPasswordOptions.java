@@ -19,7 +19,8 @@ public final class NewPasswordOptions {
 
     @Option(
             names = "--prompt",
-            description = "Prompts for the new password, instead of generating a random one that is shown once.")
+            description =
+                    "Prompts for the new password, instead of generating a random one that is shown once.")
     private boolean prompt;
 
     /// Returns the supplied password, or null if the node should generate one.
@@ -31,11 +32,13 @@ public final class NewPasswordOptions {
         Console console = System.console();
         if (console == null || !console.isTerminal()) {
             throw new CliException(
-                    ExitCode.USAGE, "--prompt requires a terminal; without one, set " + ENV_VARIABLE);
+                    ExitCode.USAGE,
+                    "--prompt requires a terminal; without one, set " + ENV_VARIABLE);
         }
         String first = promptFor(console, "New password for " + user + ": ");
         if (!first.equals(promptFor(console, "Repeat the password: "))) {
-            throw new CliException(ExitCode.USAGE, "the passwords do not match; nothing was changed");
+            throw new CliException(
+                    ExitCode.USAGE, "the passwords do not match; nothing was changed");
         }
         return first;
     }

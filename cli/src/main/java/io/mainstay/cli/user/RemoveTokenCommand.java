@@ -27,7 +27,9 @@ final class RemoveTokenCommand extends UserAdminCommand {
     @Override
     protected int run(AdminClient client) {
         confirm(yes, "This removes token " + label + " of user " + name + ".");
-        printResult(client.delete(tokenPath(name, label)), "removed token " + label + " of user " + name);
+        printResult(
+                client.delete(tokenPath(name, label)),
+                "removed token " + label + " of user " + name);
         return ExitCode.OK;
     }
 }

@@ -35,7 +35,9 @@ final class SetUserNamespacesCommand extends UserAdminCommand {
             description = "Allowed namespaces, at most 32.")
     private List<String> namespaces = List.of();
 
-    @Option(names = "--all", description = "Removes the restriction: the user can access all namespaces.")
+    @Option(
+            names = "--all",
+            description = "Removes the restriction: the user can access all namespaces.")
     private boolean all;
 
     @Override

@@ -32,7 +32,9 @@ final class SetUserRoleCommand extends UserAdminCommand {
     protected int run(AdminClient client) {
         // Check that the user exists: the PUT alone would try to create one.
         client.get(userPath(name));
-        printResult(client.put(userPath(name), Map.of("role", role.name())), name + " now has the role " + role);
+        printResult(
+                client.put(userPath(name), Map.of("role", role.name())),
+                name + " now has the role " + role);
         return ExitCode.OK;
     }
 }

@@ -118,7 +118,8 @@ class ZooKeeperDataDirReaderTest {
     @Test
     void aTornLastRecordIsIgnored() throws IOException {
         byte[] torn = Arrays.copyOf(create(2, "/b", 2), 30);
-        ZnodeImportSource tree = read(snapshot(znode("", 0, 0)), log(jute(create(1, "/a", 1), torn)));
+        ZnodeImportSource tree =
+                read(snapshot(znode("", 0, 0)), log(jute(create(1, "/a", 1), torn)));
         assertThat(tree.byPath()).containsOnlyKeys("/", "/a");
     }
 

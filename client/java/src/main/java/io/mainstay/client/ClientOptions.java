@@ -49,7 +49,8 @@ public record ClientOptions(
             Matcher parts = ADDRESS.matcher(address);
             if (!parts.matches() || Integer.parseInt(parts.group(2)) > 65_535) {
                 throw new IllegalArgumentException(
-                        "Invalid address '%s': expected host:port, such as localhost:8701.".formatted(address));
+                        "Invalid address '%s': expected host:port, such as localhost:8701."
+                                .formatted(address));
             }
         }
         if (beat.toMillis() < 100 || lease.compareTo(beat) < 0) {

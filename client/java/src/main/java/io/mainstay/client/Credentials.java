@@ -20,7 +20,8 @@ public final class Credentials {
         String userAndPassword = user + ":" + password;
         String value =
                 "Basic "
-                        + Base64.getEncoder().encodeToString(userAndPassword.getBytes(StandardCharsets.UTF_8));
+                        + Base64.getEncoder()
+                                .encodeToString(userAndPassword.getBytes(StandardCharsets.UTF_8));
         return new Credentials(() -> value);
     }
 

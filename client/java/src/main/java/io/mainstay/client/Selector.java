@@ -26,7 +26,8 @@ public record Selector(Set<String> zones, Map<String, String> labels) {
                         .mapToLong(e -> utf8Length(e.getKey()) + utf8Length(e.getValue()))
                         .sum();
         if (Math.max(zones.size(), labels.size()) > MAX_NAMES
-                || Math.max(bytes, zones.stream().mapToLong(Selector::utf8Length).sum()) > MAX_BYTES) {
+                || Math.max(bytes, zones.stream().mapToLong(Selector::utf8Length).sum())
+                        > MAX_BYTES) {
             throw new IllegalArgumentException(
                     "Selector too large: the limits are %d zones and %d labels, and %d bytes each for all zones and for all labels."
                             .formatted(MAX_NAMES, MAX_NAMES, MAX_BYTES));

@@ -56,7 +56,8 @@ final class GuardedExchangeFilter implements ExchangeFilterFunction {
                                         guarded.filter(
                                                 (ClientRequest) arguments[0],
                                                 (ExchangeFunction) arguments[1]);
-                                case "andThen" -> guarded.andThen((ExchangeFilterFunction) arguments[0]);
+                                case "andThen" ->
+                                        guarded.andThen((ExchangeFilterFunction) arguments[0]);
                                 case "apply" -> guarded.apply((ExchangeFunction) arguments[0]);
                                 default -> call.proceed();
                             };
@@ -93,7 +94,8 @@ final class GuardedExchangeFilter implements ExchangeFilterFunction {
         return Mono.defer(() -> withFallback(calls.policy(service), response));
     }
 
-    private static Mono<ClientResponse> withFallback(CallPolicy policy, Mono<ClientResponse> response) {
+    private static Mono<ClientResponse> withFallback(
+            CallPolicy policy, Mono<ClientResponse> response) {
         CallPolicy.Fallback configured = policy.fallback();
         if (configured == null) {
             return response;
@@ -118,7 +120,9 @@ final class GuardedExchangeFilter implements ExchangeFilterFunction {
         return Mono.fromCallable(call::begin)
                 .flatMap(
                         maxMs ->
-                                balancer.filter(withCallHeaders(request, call), withTimeout(maxMs, service, next))
+                                balancer.filter(
+                                                withCallHeaders(request, call),
+                                                withTimeout(maxMs, service, next))
                                         .map(response -> recordResponse(call, response))
                                         .onErrorResume(
                                                 GuardedExchangeFilter::isServiceFailure,

@@ -81,7 +81,9 @@ final class GuardedLoadBalancerClient implements LoadBalancerClient {
 
     private static int status(@Nullable Object response) {
         try {
-            return response instanceof ClientHttpResponse http ? http.getStatusCode().value() : HTTP_OK;
+            return response instanceof ClientHttpResponse http
+                    ? http.getStatusCode().value()
+                    : HTTP_OK;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -12,7 +12,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /// that components such as the gateway's route locator refresh their caches. Changes that arrive
 /// while listeners are busy are merged into one event. One event is always published after startup,
 /// because a change may arrive before all listeners are registered.
-final class HeartbeatEventPublisher implements Runnable, ApplicationListener<ContextRefreshedEvent> {
+final class HeartbeatEventPublisher
+        implements Runnable, ApplicationListener<ContextRefreshedEvent> {
     private final ApplicationContext context;
     private final BackgroundScheduler background;
     private final AtomicLong count = new AtomicLong();

@@ -41,7 +41,9 @@ final class LocalInstanceResolver {
         Instance.Builder instance =
                 Instance.of(
                                 service,
-                                firstNonBlank(properties.getInstanceId(), host + ":" + service + ":" + idPort),
+                                firstNonBlank(
+                                        properties.getInstanceId(),
+                                        host + ":" + service + ":" + idPort),
                                 host,
                                 port)
                         .ip(ip)
@@ -66,7 +68,9 @@ final class LocalInstanceResolver {
 
     private String service() {
         String name =
-                firstNonBlank(properties.getService(), environment.getProperty("spring.application.name", ""));
+                firstNonBlank(
+                        properties.getService(),
+                        environment.getProperty("spring.application.name", ""));
         if (name.isBlank()) {
             throw new IllegalStateException(
                     "No service name to register: set spring.application.name or mainstay.discovery.service,"

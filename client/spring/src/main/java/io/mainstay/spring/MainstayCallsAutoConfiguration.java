@@ -57,9 +57,11 @@ public class MainstayCallsAutoConfiguration {
             return new GuardedCalls(policies::of);
         }
         // Not a bean, because Spring Boot would then not create the application's default executor.
-        Executor threads = Executors.newCachedThreadPool(MainstayCallsAutoConfiguration::newDaemonThread);
+        Executor threads =
+                Executors.newCachedThreadPool(MainstayCallsAutoConfiguration::newDaemonThread);
         TaskDecorator taskDecorator = decorator.getIfUnique(() -> task -> task);
-        return new GuardedCalls(policies::of, task -> threads.execute(taskDecorator.decorate(task)));
+        return new GuardedCalls(
+                policies::of, task -> threads.execute(taskDecorator.decorate(task)));
     }
 
     private static Thread newDaemonThread(Runnable task) {

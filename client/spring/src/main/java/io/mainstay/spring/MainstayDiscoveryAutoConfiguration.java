@@ -27,13 +27,16 @@ public class MainstayDiscoveryAutoConfiguration {
     }
 
     @Bean
-    HeartbeatEventPublisher mainstayHeartbeat(ApplicationContext context, BackgroundScheduler background) {
+    HeartbeatEventPublisher mainstayHeartbeat(
+            ApplicationContext context, BackgroundScheduler background) {
         return new HeartbeatEventPublisher(context, background);
     }
 
     @Bean(destroyMethod = "close")
     ServiceViews mainstayServiceViews(
-            MainstayClient client, MainstayDiscoveryProperties properties, HeartbeatEventPublisher heartbeat) {
+            MainstayClient client,
+            MainstayDiscoveryProperties properties,
+            HeartbeatEventPublisher heartbeat) {
         return new ServiceViews(client, properties.getFirstViewTimeout(), heartbeat);
     }
 
@@ -45,7 +48,9 @@ public class MainstayDiscoveryAutoConfiguration {
             MainstayDiscoveryProperties properties) {
         ServiceNameCatalog catalog = new ServiceNameCatalog(client, heartbeat);
         background.schedulePeriodic(
-                properties.getCatalogInterval(), "refresh of the service names", catalog::fetchNames);
+                properties.getCatalogInterval(),
+                "refresh of the service names",
+                catalog::fetchNames);
         return catalog;
     }
 

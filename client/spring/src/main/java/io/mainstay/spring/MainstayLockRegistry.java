@@ -87,7 +87,8 @@ public class MainstayLockRegistry implements LockRegistry {
                     if (current == null) {
                         Duration remaining = wait.minusNanos(System.nanoTime() - startNanos);
                         Optional<HeldLock> taken =
-                                client.tryLock(name, remaining.isNegative() ? Duration.ZERO : remaining);
+                                client.tryLock(
+                                        name, remaining.isNegative() ? Duration.ZERO : remaining);
                         state.held = taken.orElse(null);
                         acquired = taken.isPresent();
                     } else {

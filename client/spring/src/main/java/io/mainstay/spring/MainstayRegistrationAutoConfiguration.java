@@ -32,7 +32,8 @@ public class MainstayRegistrationAutoConfiguration {
     @ConditionalOnMissingBean
     MainstayRegistration mainstayRegistration(
             MainstayDiscoveryProperties properties, Environment environment, InetUtils network) {
-        return new MainstayRegistration(new LocalInstanceResolver(properties, environment, network));
+        return new MainstayRegistration(
+                new LocalInstanceResolver(properties, environment, network));
     }
 
     @Bean

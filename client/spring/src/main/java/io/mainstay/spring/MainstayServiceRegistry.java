@@ -100,7 +100,8 @@ public final class MainstayServiceRegistry implements ServiceRegistry<MainstayRe
 
     /// Returns the status that this application requested last, or UNKNOWN if it is not registered.
     @Override
-    @SuppressWarnings("unchecked") // The interface leaves the type open; callers only print the value.
+    @SuppressWarnings(
+            "unchecked") // The interface leaves the type open; callers only print the value.
     public <T> T getStatus(MainstayRegistration registration) {
         return (T) status().name();
     }
@@ -134,7 +135,11 @@ public final class MainstayServiceRegistry implements ServiceRegistry<MainstayRe
         if (handle == null || requestedStatus == status) {
             return CompletableFuture.completedFuture(null);
         }
-        LOG.info("Instance {} is now {} (was {})", handle.instance().instanceId(), status, requestedStatus);
+        LOG.info(
+                "Instance {} is now {} (was {})",
+                handle.instance().instanceId(),
+                status,
+                requestedStatus);
         requestedStatus = status;
         return handle.status(status);
     }
@@ -147,7 +152,10 @@ public final class MainstayServiceRegistry implements ServiceRegistry<MainstayRe
                             if (failure == null) {
                                 LOG.info("Mainstay: registered {}", id);
                             } else if (isCurrent(handle)) {
-                                LOG.error("Mainstay: registration of {} rejected: {}", id, failure.getMessage());
+                                LOG.error(
+                                        "Mainstay: registration of {} rejected: {}",
+                                        id,
+                                        failure.getMessage());
                             }
                         });
     }

@@ -96,12 +96,18 @@ class CallOutcomeReporterTest {
 
     @Test
     void failureIsClassifiedByCause() {
-        assertThat(CallOutcomeReporter.classifyFailure(new RuntimeException(new ConnectException())))
+        assertThat(
+                        CallOutcomeReporter.classifyFailure(
+                                new RuntimeException(new ConnectException())))
                 .isEqualTo(Failure.CONNECTION);
-        assertThat(CallOutcomeReporter.classifyFailure(new IOException("reset"))).isEqualTo(Failure.CONNECTION);
+        assertThat(CallOutcomeReporter.classifyFailure(new IOException("reset")))
+                .isEqualTo(Failure.CONNECTION);
         assertThat(CallOutcomeReporter.classifyFailure(new SocketTimeoutException("read")))
                 .isEqualTo(Failure.RESPONSE);
-        assertThat(CallOutcomeReporter.classifyFailure(new IllegalStateException("the caller's own"))).isNull();
+        assertThat(
+                        CallOutcomeReporter.classifyFailure(
+                                new IllegalStateException("the caller's own")))
+                .isNull();
         assertThat(CallOutcomeReporter.classifyFailure(null)).isNull();
     }
 }

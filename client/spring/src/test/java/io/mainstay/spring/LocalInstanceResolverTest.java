@@ -30,7 +30,8 @@ class LocalInstanceResolverTest {
         StandardEnvironment spring = new StandardEnvironment();
         spring.getPropertySources().addFirst(new MapPropertySource("test", environment));
         try (InetUtils network = new InetUtils(new InetUtilsProperties())) {
-            return new LocalInstanceResolver(properties, spring, network).describe(InstanceStatus.UP);
+            return new LocalInstanceResolver(properties, spring, network)
+                    .describe(InstanceStatus.UP);
         }
     }
 

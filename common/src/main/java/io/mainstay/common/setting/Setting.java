@@ -65,7 +65,8 @@ public record Setting(
 
     /// Returns a copy with another description.
     public Setting withDescription(String newDescription) {
-        return new Setting(key, type, defaultValue, unit, min, max, allowed, newDescription, reloadable);
+        return new Setting(
+                key, type, defaultValue, unit, min, max, allowed, newDescription, reloadable);
     }
 
     /// Returns the environment variable: `http.body-max-bytes` becomes
@@ -78,7 +79,10 @@ public record Setting(
     public String allowedText() {
         return switch (type) {
             case NUMBER ->
-                    formatNumber(min) + " to " + formatNumber(max) + (unit.isEmpty() ? "" : " " + unit);
+                    formatNumber(min)
+                            + " to "
+                            + formatNumber(max)
+                            + (unit.isEmpty() ? "" : " " + unit);
             case RATIO -> "0 to 1, for example 0.01";
             case SWITCH -> "true or false";
             case CHOICE -> String.join(", ", allowed);

@@ -70,7 +70,8 @@ public interface SettingValues {
 
             @Override
             public String text(String key) {
-                return setting(key).normalize(overrides.getOrDefault(key, setting(key).defaultValue()));
+                return setting(key)
+                        .normalize(overrides.getOrDefault(key, setting(key).defaultValue()));
             }
         };
     }

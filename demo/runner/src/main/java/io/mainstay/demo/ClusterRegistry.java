@@ -1,10 +1,10 @@
 package io.mainstay.demo;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.ReservedPorts;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JoinSettings;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,7 +25,8 @@ record ClusterRegistry(List<NodeProcess> nodes) implements RegistryUnderTest {
 
     private static final int VICTIM_INDEX = 1;
 
-    static ClusterRegistry start(int size, Path java, List<String> flags, String classpath, Path home) {
+    static ClusterRegistry start(
+            int size, Path java, List<String> flags, String classpath, Path home) {
         List<NodeProcess> nodes = new ArrayList<>();
         ClusterRegistry cluster = new ClusterRegistry(nodes);
         try {
@@ -67,7 +68,10 @@ record ClusterRegistry(List<NodeProcess> nodes) implements RegistryUnderTest {
                 () ->
                         TestHttp.get(nodes.getFirst().httpUrl() + "/api/v1/cluster")
                                 .body()
-                                .matches("(?s).*\"verdict\"\\s*:\\s*\"" + FAULT_TOLERANT_PREFIX + ".*"));
+                                .matches(
+                                        "(?s).*\"verdict\"\\s*:\\s*\""
+                                                + FAULT_TOLERANT_PREFIX
+                                                + ".*"));
     }
 
     /// Returns a comma-separated address list, starting with the node that will be killed.

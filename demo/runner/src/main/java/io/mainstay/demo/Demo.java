@@ -109,7 +109,9 @@ public final class Demo implements Callable<Integer> {
             })
     private boolean shortRun;
 
-    @Option(names = "--keep", description = "Keep the node, the services and the orders running until Ctrl-C.")
+    @Option(
+            names = "--keep",
+            description = "Keep the node, the services and the orders running until Ctrl-C.")
     private boolean keep;
 
     private Demo() {}
@@ -135,17 +137,24 @@ public final class Demo implements Callable<Integer> {
                                     .formatted(nodes, MAX_NODES));
         }
         Path directory = Files.createTempDirectory("mainstay-demo-");
-        List<ClientLibrary> libraries = new ArrayList<>(List.of(ClientLibrary.eureka(java, serviceDir)));
+        List<ClientLibrary> libraries =
+                new ArrayList<>(List.of(ClientLibrary.eureka(java, serviceDir)));
         if (streamingDir != null && !peer && !shortRun) {
             libraries.add(ClientLibrary.streaming(java, streamingDir));
         }
         List<ScenarioReport> reports = new ArrayList<>();
-        try (ProgressPrinter progress = new ProgressPrinter(out, DemoScenario.steps(shortRun) * libraries.size())) {
+        try (ProgressPrinter progress =
+                new ProgressPrinter(out, DemoScenario.steps(shortRun) * libraries.size())) {
             for (ClientLibrary library : libraries) {
                 ScenarioReport report = new ScenarioReport(library.displayName());
                 reports.add(report);
                 boolean last = library == libraries.getLast();
-                runScenario(progress, report, library, directory.resolve("story-" + reports.size()), last);
+                runScenario(
+                        progress,
+                        report,
+                        library,
+                        directory.resolve("story-" + reports.size()),
+                        last);
             }
             progress.step("stopping all processes");
         } catch (AssertionError | IllegalStateException e) {
@@ -174,11 +183,17 @@ public final class Demo implements Callable<Integer> {
         return CommandLine.ExitCode.OK;
     }
 
-    private void runScenario(ProgressPrinter progress, ScenarioReport report, ClientLibrary library, Path directory, boolean last)
+    private void runScenario(
+            ProgressPrinter progress,
+            ScenarioReport report,
+            ClientLibrary library,
+            Path directory,
+            boolean last)
             throws IOException, InterruptedException {
         Files.createDirectories(directory);
         try (DemoScenario scenario =
-                DemoScenario.begin(progress, report, registry(directory), library, directory, shortRun)) {
+                DemoScenario.begin(
+                        progress, report, registry(directory), library, directory, shortRun)) {
             scenario.run();
             if (keep && last) {
                 report.print(System.out, "the registry");
@@ -194,7 +209,9 @@ public final class Demo implements Callable<Integer> {
         Path eureka = peerDir;
         List<String> flags = nodeFlags.stream().filter(flag -> !flag.isBlank()).toList();
         if (peer && eureka != null) {
-            return () -> new RegistryUnderTest.SpringEureka(java, eureka, directory.resolve("eureka.log"));
+            return () ->
+                    new RegistryUnderTest.SpringEureka(
+                            java, eureka, directory.resolve("eureka.log"));
         }
         if (classpath != null && nodes > 1) {
             return () -> ClusterRegistry.start(nodes, java, flags, classpath, directory);

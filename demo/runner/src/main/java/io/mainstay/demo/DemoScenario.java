@@ -45,7 +45,12 @@ final class DemoScenario implements AutoCloseable {
     /// be busy.
     private Duration timeout;
 
-    private DemoScenario(ProgressPrinter progress, ScenarioReport report, RegistryUnderTest registry, ShopServices shop, boolean shortRun) {
+    private DemoScenario(
+            ProgressPrinter progress,
+            ScenarioReport report,
+            RegistryUnderTest registry,
+            ShopServices shop,
+            boolean shortRun) {
         this.progress = progress;
         this.report = report;
         this.registry = registry;
@@ -100,7 +105,9 @@ final class DemoScenario implements AutoCloseable {
         for (DemoServiceProcess client : services) {
             awaitSeen(client, ids(services));
         }
-        progress.note("all instances discovered each other after %.1f s".formatted(progress.seconds() - from));
+        progress.note(
+                "all instances discovered each other after %.1f s"
+                        .formatted(progress.seconds() - from));
         return services.getLast();
     }
 
@@ -155,7 +162,8 @@ final class DemoScenario implements AutoCloseable {
         return added;
     }
 
-    private void drainInstance(DemoServiceProcess leaving) throws IOException, InterruptedException {
+    private void drainInstance(DemoServiceProcess leaving)
+            throws IOException, InterruptedException {
         progress.step("draining " + leaving.id() + ": out of service, then a graceful shutdown");
         long fromMs = System.currentTimeMillis();
         registry.overrideStatus(SCALED, leaving.id(), "OUT_OF_SERVICE");
@@ -178,7 +186,8 @@ final class DemoScenario implements AutoCloseable {
         for (DemoServiceProcess client : otherInstances(victim)) {
             seen.put(client.id(), awaitSighting(client, victim, false, fromMs) - fromMs);
         }
-        long propagatedAtMs = fromMs + seen.values().stream().mapToLong(Long::longValue).max().orElse(0);
+        long propagatedAtMs =
+                fromMs + seen.values().stream().mapToLong(Long::longValue).max().orElse(0);
         long orders = load.sent();
         Conditions.await("orders after the kill", timeout, () -> load.sent() > orders + 5);
         recordChange("instance killed", registryMs, seen, fromMs, "57 s, 488 orders failed");
@@ -215,7 +224,8 @@ final class DemoScenario implements AutoCloseable {
         recordChange("consumer killed", registryMs, seen, fromMs, "-");
         progress.note(
                 "%d orders were unpaid, %d of them unacked on the killed instance; the other instance paid all of them"
-                        .formatted(unpaid.size(), shop.ledger().recordedOrders("redelivered").size()));
+                        .formatted(
+                                unpaid.size(), shop.ledger().recordedOrders("redelivered").size()));
         checkNoFailures("no order failed while a payment instance was killed", fromMs);
     }
 
@@ -225,7 +235,9 @@ final class DemoScenario implements AutoCloseable {
                 "SIGKILL to the "
                         + (clustered
                                 ? "node that all clients are connected to"
-                                : hasQueues() ? "node, which hosts both the registry and the queues" : "registry"));
+                                : hasQueues()
+                                        ? "node, which hosts both the registry and the queues"
+                                        : "registry"));
         Set<String> before = registeredInstances(registry.eurekaUrl());
         long fromMs = System.currentTimeMillis();
         registry.kill();
@@ -238,7 +250,8 @@ final class DemoScenario implements AutoCloseable {
         Set<String> first = registeredInstances(registry.eurekaUrl());
         progress.note(
                 clustered
-                        ? "the other nodes accept writes for every service after %d ms".formatted(recoveryMs)
+                        ? "the other nodes accept writes for every service after %d ms"
+                                .formatted(recoveryMs)
                         : "it responds again after %d ms".formatted(recoveryMs));
         report.addCheck(
                 clustered
@@ -252,7 +265,9 @@ final class DemoScenario implements AutoCloseable {
         Conditions.await(
                 "two lease periods to pass",
                 timeout,
-                () -> System.currentTimeMillis() > fromMs + recoveryMs + 6_000 && load.sent() > orders);
+                () ->
+                        System.currentTimeMillis() > fromMs + recoveryMs + 6_000
+                                && load.sent() > orders);
         if (clustered) {
             restartNode(before);
         }
@@ -326,7 +341,8 @@ final class DemoScenario implements AutoCloseable {
                     timeout,
                     () ->
                             ledger.recordedOrders("notified").containsAll(accepted)
-                                    && ledger.recordedOrders("paid").equals(ledger.recordedOrders("notified")));
+                                    && ledger.recordedOrders("paid")
+                                            .equals(ledger.recordedOrders("notified")));
         } catch (AssertionError e) {
             completed = false;
         }
@@ -351,9 +367,14 @@ final class DemoScenario implements AutoCloseable {
     }
 
     private void recordChange(
-            String description, long registryMs, Map<String, Long> seen, long fromMs, String stockEurekaResult) {
+            String description,
+            long registryMs,
+            Map<String, Long> seen,
+            long fromMs,
+            String stockEurekaResult) {
         long failed = load.failures(fromMs, Long.MAX_VALUE).size();
-        ChangeTiming change = new ChangeTiming(description, registryMs, seen, failed, stockEurekaResult);
+        ChangeTiming change =
+                new ChangeTiming(description, registryMs, seen, failed, stockEurekaResult);
         report.addChange(change);
         if (!seen.isEmpty()) {
             progress.note(
@@ -403,7 +424,9 @@ final class DemoScenario implements AutoCloseable {
 
     private void awaitSeen(DemoServiceProcess client, Set<String> ids) {
         Conditions.await(
-                client.id() + " to see " + ids, timeout, () -> client.visibleInstances().containsAll(ids));
+                client.id() + " to see " + ids,
+                timeout,
+                () -> client.visibleInstances().containsAll(ids));
     }
 
     private Set<String> registeredInstances(String url) throws IOException, InterruptedException {

@@ -24,7 +24,8 @@ public final class ProgressPrinter implements AutoCloseable {
     public ProgressPrinter(PrintStream out, int steps) {
         this.out = out;
         this.steps = steps;
-        this.activityThread = Thread.ofPlatform().daemon().name("progress").start(this::printActivityLoop);
+        this.activityThread =
+                Thread.ofPlatform().daemon().name("progress").start(this::printActivityLoop);
     }
 
     /// Starts the next step.
@@ -34,7 +35,8 @@ public final class ProgressPrinter implements AutoCloseable {
         status = () -> "";
         printLine(
                 "[%s%s] %5.1f s  %s"
-                        .formatted("#".repeat(filled), ".".repeat(WIDTH - filled), seconds(), text));
+                        .formatted(
+                                "#".repeat(filled), ".".repeat(WIDTH - filled), seconds(), text));
     }
 
     /// Prints an observation below the current step.
@@ -78,7 +80,9 @@ public final class ProgressPrinter implements AutoCloseable {
                                 CLEAR_LINE, INDENT, status.get(), seconds() - lastPrintedSeconds);
                         out.flush();
                     } else if (seconds() - lastPrintedSeconds > QUIET_SECONDS) {
-                        printLine("%s%s ... still running, %.0f s".formatted(INDENT, status.get(), seconds()));
+                        printLine(
+                                "%s%s ... still running, %.0f s"
+                                        .formatted(INDENT, status.get(), seconds()));
                     }
                 }
             }

@@ -1,8 +1,8 @@
 package io.mainstay.demo;
 
 import io.mainstay.testkit.EurekaServerProcess;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -69,7 +69,8 @@ interface RegistryUnderTest extends AutoCloseable {
     }
 
     /// Returns the ids of the UP instances according to the server at `url`.
-    default Set<String> upInstances(String url, String service) throws IOException, InterruptedException {
+    default Set<String> upInstances(String url, String service)
+            throws IOException, InterruptedException {
         TestHttp.Response response = TestHttp.get(url + "apps/" + service);
         Set<String> up = new TreeSet<>();
         if (response.status() == 404) {

@@ -41,7 +41,9 @@ final class ScenarioReport {
 
     void print(PrintStream out, String registry) {
         String line = "  %-24s %12s %13s %14s   %s%n";
-        out.printf("%nPropagation times in this run, for %s and its clients with %s:%n", registry, libraryName);
+        out.printf(
+                "%nPropagation times in this run, for %s and its clients with %s:%n",
+                registry, libraryName);
         out.printf(line, "change", "registry", "last client", "orders failed", "stock Eureka (*)");
         for (ChangeTiming change : changes) {
             out.printf(
@@ -56,7 +58,8 @@ final class ScenarioReport {
         out.println("Checks:");
         for (Check check : checks) {
             out.printf(
-                    "  %-4s %s (%s)%n", check.passed() ? "ok" : "NO", check.description(), check.detail());
+                    "  %-4s %s (%s)%n",
+                    check.passed() ? "ok" : "NO", check.description(), check.detail());
         }
         out.flush();
     }

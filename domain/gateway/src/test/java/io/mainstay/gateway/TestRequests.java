@@ -1,7 +1,7 @@
 package io.mainstay.gateway;
 
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.http.HeaderFields;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,11 +1,11 @@
 package io.mainstay.registry;
 
-import io.mainstay.registry.api.RegisteredInstance.Endpoint;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.LeaseView;
-import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.RegisteredInstance.Endpoint;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceRegistry;
 
 import java.util.Collections;
@@ -30,7 +30,8 @@ public final class RegistryTestData {
         return response.orTimeout(60, TimeUnit.SECONDS).join();
     }
 
-    public static InstanceRegistration registration(InstanceKey key, ServiceInstanceStatus status, LeaseTerms lease) {
+    public static InstanceRegistration registration(
+            InstanceKey key, ServiceInstanceStatus status, LeaseTerms lease) {
         return registration(key, status, lease, 0);
     }
 

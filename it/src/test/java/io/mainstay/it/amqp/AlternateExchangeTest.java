@@ -61,7 +61,8 @@ class AlternateExchangeTest {
         channel.confirmSelect();
         // Nothing is bound to the alternate yet.
         channel.basicPublish(exchange, "k", true, null, AmqpTestContext.bytes("early"));
-        assertThat(returned.poll(AmqpTestContext.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("early");
+        assertThat(returned.poll(AmqpTestContext.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                .isEqualTo("early");
         String queue = amqp.boundQueue(channel, alternate, "");
         channel.basicPublish(exchange, "k", true, null, AmqpTestContext.bytes("taken"));
         channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());

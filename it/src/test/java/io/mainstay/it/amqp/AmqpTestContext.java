@@ -126,7 +126,8 @@ final class AmqpTestContext implements AutoCloseable {
 
     /// Waits for the next message and gets it with auto-ack.
     static GetResponse take(Channel channel, String queue) {
-        return Conditions.awaitValue("a message in " + queue, TIMEOUT, () -> channel.basicGet(queue, true));
+        return Conditions.awaitValue(
+                "a message in " + queue, TIMEOUT, () -> channel.basicGet(queue, true));
     }
 
     static String takeText(Channel channel, String queue) {
@@ -151,7 +152,9 @@ final class AmqpTestContext implements AutoCloseable {
 
     static void awaitReady(Channel channel, String queue, int messages) {
         Conditions.await(
-                messages + " messages in " + queue, TIMEOUT, () -> readyCount(channel, queue) == messages);
+                messages + " messages in " + queue,
+                TIMEOUT,
+                () -> readyCount(channel, queue) == messages);
     }
 
     static String text(GetResponse response) {

@@ -3,8 +3,8 @@ package io.mainstay.it.amqp;
 import com.rabbitmq.client.ConnectionFactory;
 
 import io.mainstay.it.cluster.ThreeNodeCluster;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +71,8 @@ final class BrokerFixture implements AutoCloseable {
                     Stream.of(address.split(","))
                             .map(one -> Integer.valueOf(one.substring(one.lastIndexOf(':') + 1)))
                             .toList();
-            return new BrokerFixture(address.substring(0, address.indexOf(':')), ports, null, null, null);
+            return new BrokerFixture(
+                    address.substring(0, address.indexOf(':')), ports, null, null, null);
         }
         Path home = Files.createTempDirectory("mainstay-it-amqp");
         NodeProcess node = NodeProcess.start(home);

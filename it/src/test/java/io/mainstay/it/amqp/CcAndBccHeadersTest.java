@@ -31,7 +31,8 @@ class CcAndBccHeadersTest {
         String to = amqp.queue(channel);
         String cc = amqp.queue(channel);
         String bcc = amqp.queue(channel);
-        AmqpTestContext.publish(channel, "", to, withHeaders(Map.of("CC", List.of(cc), "BCC", List.of(bcc))), "m");
+        AmqpTestContext.publish(
+                channel, "", to, withHeaders(Map.of("CC", List.of(cc), "BCC", List.of(bcc))), "m");
         for (String queue : List.of(to, cc, bcc)) {
             GetResponse got = AmqpTestContext.take(channel, queue);
             assertThat(got.getProps().getHeaders()).containsKey("CC").doesNotContainKey("BCC");
@@ -58,8 +59,10 @@ class CcAndBccHeadersTest {
         String exchange = amqp.exchange(channel, "direct", Map.of("alternate-exchange", rest));
         String queue = amqp.boundQueue(channel, exchange, "cc");
         String others = amqp.boundQueue(channel, rest, "");
-        AmqpTestContext.publish(channel, exchange, "none", withHeaders(Map.of("CC", List.of("cc"))), "routed");
-        AmqpTestContext.publish(channel, exchange, "none", withHeaders(Map.of("CC", List.of("dd"))), "rest");
+        AmqpTestContext.publish(
+                channel, exchange, "none", withHeaders(Map.of("CC", List.of("cc"))), "routed");
+        AmqpTestContext.publish(
+                channel, exchange, "none", withHeaders(Map.of("CC", List.of("dd"))), "rest");
         assertThat(AmqpTestContext.takeText(channel, queue)).isEqualTo("routed");
         assertThat(AmqpTestContext.takeText(channel, others)).isEqualTo("rest");
     }
@@ -92,12 +95,16 @@ class CcAndBccHeadersTest {
         reject(channel, byKey);
         assertThat(AmqpTestContext.take(channel, other).getProps().getHeaders())
                 .doesNotContainKeys("CC", "BCC");
-        assertThat(AmqpTestContext.readyCount(channel, cc) + AmqpTestContext.readyCount(channel, bcc)).isZero();
+        assertThat(
+                        AmqpTestContext.readyCount(channel, cc)
+                                + AmqpTestContext.readyCount(channel, bcc))
+                .isZero();
     }
 
     private static void reject(Channel channel, String queue) throws Exception {
         GetResponse got =
-                Conditions.awaitValue("a message", AmqpTestContext.TIMEOUT, () -> channel.basicGet(queue, false));
+                Conditions.awaitValue(
+                        "a message", AmqpTestContext.TIMEOUT, () -> channel.basicGet(queue, false));
         channel.basicReject(got.getEnvelope().getDeliveryTag(), false);
     }
 
@@ -107,7 +114,11 @@ class CcAndBccHeadersTest {
         BlockingQueue<Return> returned = new LinkedBlockingQueue<>();
         channel.addReturnListener(returned::add);
         channel.basicPublish(
-                "amq.direct", "nowhere", true, withHeaders(Map.of("BCC", List.of("nowhere"))), null);
+                "amq.direct",
+                "nowhere",
+                true,
+                withHeaders(Map.of("BCC", List.of("nowhere"))),
+                null);
         Return back = returned.poll(AmqpTestContext.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertThat(back.getProperties().getHeaders()).doesNotContainKey("BCC");
     }
@@ -120,6 +131,8 @@ class CcAndBccHeadersTest {
                 ExpectedClose.channel(
                         406, "invalid message: {unacceptable_type_in_header,\"CC\",longstr}"),
                 channel,
-                () -> AmqpTestContext.publish(channel, "", to, withHeaders(Map.of("CC", "one")), "m"));
+                () ->
+                        AmqpTestContext.publish(
+                                channel, "", to, withHeaders(Map.of("CC", "one")), "m"));
     }
 }

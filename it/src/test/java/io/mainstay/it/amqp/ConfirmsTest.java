@@ -66,7 +66,8 @@ class ConfirmsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"classic", "quorum"})
-    void everyMessageIsConfirmedOnceItIsInItsQueue(String type, AmqpTestContext amqp) throws Exception {
+    void everyMessageIsConfirmedOnceItIsInItsQueue(String type, AmqpTestContext amqp)
+            throws Exception {
         int messages = 1_000;
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel, Map.of("x-queue-type", type));
@@ -76,18 +77,21 @@ class ConfirmsTest {
             AmqpTestContext.publish(channel, "", queue, PERSISTENT, "m" + i);
         }
         assertThat(channel.waitForConfirms(AmqpTestContext.TIMEOUT.toMillis())).isTrue();
-        Conditions.await("all confirms", AmqpTestContext.TIMEOUT, () -> recorder.acked.size() == messages);
+        Conditions.await(
+                "all confirms", AmqpTestContext.TIMEOUT, () -> recorder.acked.size() == messages);
         assertThat(recorder.acked.first()).isEqualTo(1);
         assertThat(recorder.acked.last()).isEqualTo(messages);
         assertThat(AmqpTestContext.readyCount(channel, queue)).isEqualTo(messages);
     }
 
     @Test
-    void aMandatoryMessageWithoutAQueueIsReturnedAndThenConfirmed(AmqpTestContext amqp) throws Exception {
+    void aMandatoryMessageWithoutAQueueIsReturnedAndThenConfirmed(AmqpTestContext amqp)
+            throws Exception {
         Channel channel = amqp.channel();
         ConfirmRecorder recorder = ConfirmRecorder.on(channel);
         channel.basicPublish("", "it-no-such-queue", true, PERSISTENT, AmqpTestContext.bytes("m"));
-        Conditions.await("the confirm", AmqpTestContext.TIMEOUT, () -> recorder.events.contains("ack"));
+        Conditions.await(
+                "the confirm", AmqpTestContext.TIMEOUT, () -> recorder.events.contains("ack"));
         assertThat(recorder.events).containsExactly("return 312 NO_ROUTE m", "ack");
     }
 
@@ -116,10 +120,13 @@ class ConfirmsTest {
                 });
         for (int i = 1; i <= messages; i++) {
             String key = i % 2 == 0 ? queue : "it-no-such-queue";
-            channel.basicPublish("", key, true, PERSISTENT, AmqpTestContext.bytes(Integer.toString(i)));
+            channel.basicPublish(
+                    "", key, true, PERSISTENT, AmqpTestContext.bytes(Integer.toString(i)));
         }
-        Conditions.await("all confirms", AmqpTestContext.TIMEOUT, () -> recorder.acked.size() == messages);
-        assertThat(recorder.events.stream().filter(e -> e.startsWith("return"))).hasSize(messages / 2);
+        Conditions.await(
+                "all confirms", AmqpTestContext.TIMEOUT, () -> recorder.acked.size() == messages);
+        assertThat(recorder.events.stream().filter(e -> e.startsWith("return")))
+                .hasSize(messages / 2);
         assertThat(early).as("confirmed before they were returned").isEmpty();
     }
 
@@ -129,14 +136,19 @@ class ConfirmsTest {
         List<String> returned = new CopyOnWriteArrayList<>();
         channel.addReturnListener(
                 message ->
-                        returned.add(message.getRoutingKey() + " " + AmqpTestContext.text(message.getBody())));
-        channel.basicPublish("amq.direct", "it-no-key", true, PERSISTENT, AmqpTestContext.bytes("m"));
+                        returned.add(
+                                message.getRoutingKey()
+                                        + " "
+                                        + AmqpTestContext.text(message.getBody())));
+        channel.basicPublish(
+                "amq.direct", "it-no-key", true, PERSISTENT, AmqpTestContext.bytes("m"));
         Conditions.await("the return", AmqpTestContext.TIMEOUT, () -> !returned.isEmpty());
         assertThat(returned).containsExactly("it-no-key m");
     }
 
     @Test
-    void aMessageIsConfirmedAlthoughItsQueueIsPurgedOrDeleted(AmqpTestContext amqp) throws Exception {
+    void aMessageIsConfirmedAlthoughItsQueueIsPurgedOrDeleted(AmqpTestContext amqp)
+            throws Exception {
         Channel channel = amqp.channel();
         Channel other = amqp.channel();
         String queue = amqp.queue(channel);

@@ -75,7 +75,8 @@ class ConnectionsTest {
     }
 
     @Test
-    void smallFramesCarryLargeMessages(AmqpTestContext amqp, BrokerFixture broker) throws Exception {
+    void smallFramesCarryLargeMessages(AmqpTestContext amqp, BrokerFixture broker)
+            throws Exception {
         ConnectionFactory factory = broker.factory();
         factory.setRequestedFrameMax(8_192);
         try (Connection connection = factory.newConnection()) {

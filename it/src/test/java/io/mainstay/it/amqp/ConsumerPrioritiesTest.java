@@ -14,7 +14,8 @@ import java.util.Map;
 class ConsumerPrioritiesTest {
 
     @Test
-    void lowerPriorityConsumersGetMessagesWhileTheHighestIsFull(AmqpTestContext amqp) throws Exception {
+    void lowerPriorityConsumersGetMessagesWhileTheHighestIsFull(AmqpTestContext amqp)
+            throws Exception {
         Channel publisher = amqp.channel();
         String queue = amqp.queue(publisher);
         Channel low = amqp.channel();
@@ -22,7 +23,8 @@ class ConsumerPrioritiesTest {
         low.basicQos(10);
         high.basicQos(3);
         RecordingConsumer second = RecordingConsumer.on(low, queue);
-        RecordingConsumer first = RecordingConsumer.on(high, queue, false, Map.of("x-priority", 10));
+        RecordingConsumer first =
+                RecordingConsumer.on(high, queue, false, Map.of("x-priority", 10));
         AmqpTestContext.send(publisher, queue, "a", "b", "c", "d", "e");
         assertThat(first.nextTexts(3)).containsExactly("a", "b", "c");
         assertThat(second.nextTexts(2)).containsExactly("d", "e");
@@ -33,7 +35,8 @@ class ConsumerPrioritiesTest {
     void negativePriorityIsBelowTheDefault(AmqpTestContext amqp) throws Exception {
         Channel publisher = amqp.channel();
         String queue = amqp.queue(publisher);
-        RecordingConsumer last = RecordingConsumer.on(amqp.channel(), queue, false, Map.of("x-priority", -1));
+        RecordingConsumer last =
+                RecordingConsumer.on(amqp.channel(), queue, false, Map.of("x-priority", -1));
         RecordingConsumer usual = RecordingConsumer.on(amqp.channel(), queue);
         AmqpTestContext.send(publisher, queue, "a", "b", "c");
         assertThat(usual.nextTexts(3)).isEqualTo(List.of("a", "b", "c"));

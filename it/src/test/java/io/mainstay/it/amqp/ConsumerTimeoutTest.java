@@ -19,8 +19,7 @@ class ConsumerTimeoutTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
-    void ackTimeoutClosesTheChannelAndRequeuesTheMessage(AmqpTestContext amqp)
-            throws Exception {
+    void ackTimeoutClosesTheChannelAndRequeuesTheMessage(AmqpTestContext amqp) throws Exception {
         Channel healthy = amqp.channel();
         Channel stuck = amqp.channel();
         String queue = amqp.queue(healthy, Map.of("x-consumer-timeout", 1_000));

@@ -31,7 +31,9 @@ class CorruptBodyTest {
 
     @Test
     void allOtherMessagesAreDeliveredAndTheCorruptionIsLogged() throws Exception {
-        assumeTrue(System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node's disk");
+        assumeTrue(
+                System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(),
+                "only our own node's disk");
         try (NodeProcess node = NodeProcess.start(directory)) {
             BrokerFixture broker = BrokerFixture.of(node);
             publish(broker);

@@ -23,7 +23,8 @@ class DeadLettersTest {
 
     /// Declares a queue that dead-letters to `target` through the default exchange.
     private static String queueTo(
-            AmqpTestContext amqp, Channel channel, String target, Map<String, Object> more) throws Exception {
+            AmqpTestContext amqp, Channel channel, String target, Map<String, Object> more)
+            throws Exception {
         Map<String, Object> arguments = new HashMap<>(more);
         arguments.put("x-dead-letter-exchange", "");
         arguments.put("x-dead-letter-routing-key", target);
@@ -32,7 +33,8 @@ class DeadLettersTest {
 
     private static void reject(Channel channel, String queue) {
         GetResponse got =
-                Conditions.awaitValue("a message", AmqpTestContext.TIMEOUT, () -> channel.basicGet(queue, false));
+                Conditions.awaitValue(
+                        "a message", AmqpTestContext.TIMEOUT, () -> channel.basicGet(queue, false));
         try {
             channel.basicReject(got.getEnvelope().getDeliveryTag(), false);
         } catch (java.io.IOException e) {
@@ -96,7 +98,8 @@ class DeadLettersTest {
     }
 
     @Test
-    void expiredMessageLosesItsExpirationAndRecordsTheOriginal(AmqpTestContext amqp) throws Exception {
+    void expiredMessageLosesItsExpirationAndRecordsTheOriginal(AmqpTestContext amqp)
+            throws Exception {
         Channel channel = amqp.channel();
         String dead = amqp.queue(channel);
         String queue = queueTo(amqp, channel, dead, Map.of());

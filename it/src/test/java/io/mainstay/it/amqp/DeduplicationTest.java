@@ -224,7 +224,8 @@ class DeduplicationTest {
                 "1 | 1    | header 'x-deduplication-publisher' is of type long",
                 "''| 1    | header 'x-deduplication-publisher' has 0 bytes, allowed: 1 to 255",
             })
-    void invalidHeaderValuesAreRejected(String publisher, String sequence, String error, AmqpTestContext amqp)
+    void invalidHeaderValuesAreRejected(
+            String publisher, String sequence, String error, AmqpTestContext amqp)
             throws Exception {
         Channel channel = amqp.channel();
         Map<String, Object> headers = new HashMap<>();
@@ -264,7 +265,8 @@ class DeduplicationTest {
             throws Exception {
         Map<String, Object> headers = headers(publisher, sequence);
         headers.put("x-delay", delayMs);
-        AmqpTestContext.publish(channel, exchange, "", properties(headers), publisher + " " + sequence);
+        AmqpTestContext.publish(
+                channel, exchange, "", properties(headers), publisher + " " + sequence);
     }
 
     private static Map<String, Object> headers(String publisher, long sequence) {

@@ -46,7 +46,8 @@ class DelayedMessagesTest {
         AmqpTestContext.publish(channel, exchange, "k", delayed(delayMs), text);
     }
 
-    private static String exchange(AmqpTestContext amqp, Channel channel, String type) throws IOException {
+    private static String exchange(AmqpTestContext amqp, Channel channel, String type)
+            throws IOException {
         return amqp.exchange(channel, "x-delayed-message", Map.of("x-delayed-type", type));
     }
 
@@ -71,7 +72,9 @@ class DelayedMessagesTest {
     void noMessageComesEarlyAndItsDelayIsNegatedWhenItComes(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.confirmChannel();
         String exchange = exchange(amqp, channel, "fanout");
-        RecordingConsumer inbox = RecordingConsumer.on(channel, amqp.boundQueue(channel, exchange, ""), true, Map.of());
+        RecordingConsumer inbox =
+                RecordingConsumer.on(
+                        channel, amqp.boundQueue(channel, exchange, ""), true, Map.of());
         // The types that clients send: integers, a string and fractions.
         List<Object> delays = List.of(100, 200L, (short) 300, "400", 500.9d, 600.0f);
         List<Object> negated = List.of(-100, -200L, (short) -300, -400L, -500L, -600L);
@@ -90,16 +93,20 @@ class DelayedMessagesTest {
     }
 
     @Test
-    void messageWithoutDelayIsRoutedAtOnceAndReturnedIfUnroutable(AmqpTestContext amqp) throws Exception {
+    void messageWithoutDelayIsRoutedAtOnceAndReturnedIfUnroutable(AmqpTestContext amqp)
+            throws Exception {
         Channel channel = amqp.confirmChannel();
         String exchange = exchange(amqp, channel, "direct");
-        RecordingConsumer inbox = RecordingConsumer.on(channel, amqp.boundQueue(channel, exchange, "k"), true, Map.of());
+        RecordingConsumer inbox =
+                RecordingConsumer.on(
+                        channel, amqp.boundQueue(channel, exchange, "k"), true, Map.of());
         AtomicInteger returned = new AtomicInteger();
         channel.addReturnListener(message -> returned.incrementAndGet());
         List<Object> none = List.of(0, -5, "soon", true, Long.MIN_VALUE);
         for (Object delay : none) {
             publish(channel, exchange, delay, "at once");
-            channel.basicPublish(exchange, "nobody", true, delayed(delay), AmqpTestContext.bytes("back"));
+            channel.basicPublish(
+                    exchange, "nobody", true, delayed(delay), AmqpTestContext.bytes("back"));
         }
         channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
         assertThat(inbox.nextTexts(none.size())).containsOnly("at once");
@@ -126,9 +133,15 @@ class DelayedMessagesTest {
         AmqpTestContext.publish(channel, front, "a.b", copied, "m");
         channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
         channel.queueUnbind(early, exchange, "a.*");
-        RecordingConsumer main = RecordingConsumer.on(channel, amqp.boundQueue(channel, exchange, "#.b"), true, Map.of());
-        RecordingConsumer cc = RecordingConsumer.on(channel, amqp.boundQueue(channel, exchange, "x.*"), true, Map.of());
-        RecordingConsumer bcc = RecordingConsumer.on(channel, amqp.boundQueue(channel, exchange, "z.*"), true, Map.of());
+        RecordingConsumer main =
+                RecordingConsumer.on(
+                        channel, amqp.boundQueue(channel, exchange, "#.b"), true, Map.of());
+        RecordingConsumer cc =
+                RecordingConsumer.on(
+                        channel, amqp.boundQueue(channel, exchange, "x.*"), true, Map.of());
+        RecordingConsumer bcc =
+                RecordingConsumer.on(
+                        channel, amqp.boundQueue(channel, exchange, "z.*"), true, Map.of());
         for (RecordingConsumer inbox : List.of(main, cc, bcc)) {
             assertThat(inbox.next().getProperties().getHeaders()).doesNotContainKey("BCC");
             assertThat(inbox.next().getProperties().getHeaders()).doesNotContainKey("BCC");
@@ -137,15 +150,18 @@ class DelayedMessagesTest {
     }
 
     @Test
-    void chainedExchangesDelayOnceAndOtherQueuesAreNotDelayed(AmqpTestContext amqp) throws Exception {
+    void chainedExchangesDelayOnceAndOtherQueuesAreNotDelayed(AmqpTestContext amqp)
+            throws Exception {
         Channel channel = amqp.confirmChannel();
         String first = amqp.exchange(channel, "fanout");
         String second = exchange(amqp, channel, "fanout");
         String third = exchange(amqp, channel, "fanout");
         channel.exchangeBind(second, first, "");
         channel.exchangeBind(third, second, "");
-        RecordingConsumer beside = RecordingConsumer.on(channel, amqp.boundQueue(channel, first, ""), true, Map.of());
-        RecordingConsumer behind = RecordingConsumer.on(channel, amqp.boundQueue(channel, third, ""), true, Map.of());
+        RecordingConsumer beside =
+                RecordingConsumer.on(channel, amqp.boundQueue(channel, first, ""), true, Map.of());
+        RecordingConsumer behind =
+                RecordingConsumer.on(channel, amqp.boundQueue(channel, third, ""), true, Map.of());
         long begun = System.currentTimeMillis();
         publish(channel, first, 400, "m");
         assertThat(beside.next().getProperties().getHeaders().get("x-delay")).isEqualTo(400);
@@ -160,10 +176,15 @@ class DelayedMessagesTest {
         Channel channel = amqp.confirmChannel();
         String retry = exchange(amqp, channel, "fanout");
         String work = amqp.queue(channel, Map.of("x-dead-letter-exchange", retry));
-        RecordingConsumer again = RecordingConsumer.on(channel, amqp.boundQueue(channel, retry, ""), true, Map.of());
+        RecordingConsumer again =
+                RecordingConsumer.on(channel, amqp.boundQueue(channel, retry, ""), true, Map.of());
         AmqpTestContext.publish(channel, "", work, delayed(300), "m");
         long begun = System.currentTimeMillis();
-        var got = Conditions.awaitValue("the message", AmqpTestContext.TIMEOUT, () -> channel.basicGet(work, false));
+        var got =
+                Conditions.awaitValue(
+                        "the message",
+                        AmqpTestContext.TIMEOUT,
+                        () -> channel.basicGet(work, false));
         channel.basicReject(got.getEnvelope().getDeliveryTag(), false);
         assertThat(again.nextText()).isEqualTo("m");
         assertThat(System.currentTimeMillis() - begun).isGreaterThanOrEqualTo(300);
@@ -173,7 +194,9 @@ class DelayedMessagesTest {
     void transactionsAndLargeMessagesWaitToo(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String exchange = exchange(amqp, channel, "direct");
-        RecordingConsumer inbox = RecordingConsumer.on(channel, amqp.boundQueue(channel, exchange, "k"), true, Map.of());
+        RecordingConsumer inbox =
+                RecordingConsumer.on(
+                        channel, amqp.boundQueue(channel, exchange, "k"), true, Map.of());
         channel.txSelect();
         publish(channel, exchange, 300, "rolled back");
         channel.txRollback();
@@ -214,7 +237,9 @@ class DelayedMessagesTest {
     void manyMessagesArriveInOrderAndOnce(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.confirmChannel();
         String exchange = exchange(amqp, channel, "direct");
-        RecordingConsumer inbox = RecordingConsumer.on(channel, amqp.boundQueue(channel, exchange, "k"), true, Map.of());
+        RecordingConsumer inbox =
+                RecordingConsumer.on(
+                        channel, amqp.boundQueue(channel, exchange, "k"), true, Map.of());
         int count = 20_000;
         Random random = new Random(7);
         // Far enough in the future that the publish time of each message does not matter.

@@ -44,7 +44,8 @@ class DelayedRestartTest {
     @Test
     void delayedMessagesSurviveAKillAndArriveWhenDue() throws Exception {
         assumeTrue(
-                System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node is restarted");
+                System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(),
+                "only our own node is restarted");
         try (NodeProcess node = NodeProcess.start(directory)) {
             BrokerFixture broker = BrokerFixture.of(node);
             try (Connection connection = broker.factory().newConnection()) {
@@ -74,15 +75,20 @@ class DelayedRestartTest {
             }
             publisher.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
             consume(cut, came);
-            Conditions.await("some came", AmqpTestContext.TIMEOUT, () -> came.size() > DUE_SOON / 10);
+            Conditions.await(
+                    "some came", AmqpTestContext.TIMEOUT, () -> came.size() > DUE_SOON / 10);
             node.kill();
             cut.abort();
 
             node.restart();
             try (Connection connection = broker.factory().newConnection()) {
                 consume(connection, came);
-                Conditions.await("all came", AmqpTestContext.TIMEOUT, () -> came.size() == DUE_SOON);
-                Conditions.await("they are settled", AmqpTestContext.TIMEOUT, () -> delayedCount(node) == DUE_LATER);
+                Conditions.await(
+                        "all came", AmqpTestContext.TIMEOUT, () -> came.size() == DUE_SOON);
+                Conditions.await(
+                        "they are settled",
+                        AmqpTestContext.TIMEOUT,
+                        () -> delayedCount(node) == DUE_LATER);
                 connection.createChannel().exchangeDelete(EXCHANGE);
             }
         }

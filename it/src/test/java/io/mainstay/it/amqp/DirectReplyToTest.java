@@ -51,7 +51,8 @@ class DirectReplyToTest {
                 new RpcServer(serverChannel, queue) {
                     @Override
                     public byte[] handleCall(byte[] body, BasicProperties reply) {
-                        return AmqpTestContext.bytes(AmqpTestContext.text(body).toUpperCase(java.util.Locale.ROOT));
+                        return AmqpTestContext.bytes(
+                                AmqpTestContext.text(body).toUpperCase(java.util.Locale.ROOT));
                     }
                 };
         Thread loop =

@@ -49,12 +49,14 @@ class ErrorsTest {
     void namesOfTheServerAreReserved(AmqpTestContext amqp) throws Exception {
         Channel exchange = amqp.channel();
         ExpectedClose.verify(
-                ExpectedClose.channel(403, "exchange name 'amq.mine' contains reserved prefix 'amq.*'"),
+                ExpectedClose.channel(
+                        403, "exchange name 'amq.mine' contains reserved prefix 'amq.*'"),
                 exchange,
                 () -> exchange.exchangeDeclare("amq.mine", "direct"));
         Channel queue = amqp.channel();
         ExpectedClose.verify(
-                ExpectedClose.channel(403, "queue name 'amq.mine' contains reserved prefix 'amq.*'"),
+                ExpectedClose.channel(
+                        403, "queue name 'amq.mine' contains reserved prefix 'amq.*'"),
                 queue,
                 () -> queue.queueDeclare("amq.mine", false, false, false, null));
         Channel delete = amqp.channel();

@@ -50,7 +50,9 @@ class ExactlyOnceTest {
 
     @Test
     void eachRowIsEnqueuedOnceAndProcessedOnce() throws Exception {
-        assumeTrue(System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node is killed");
+        assumeTrue(
+                System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(),
+                "only our own node is killed");
         long seed = Long.getLong("mainstay.seed", System.nanoTime());
         Random random = new Random(seed);
         DataSource database = database();

@@ -76,8 +76,8 @@ class ExchangesTest {
         "a, a.b, false",
         "a.b, A.B, false",
     })
-    void aTopicExchangeMatchesWords(String pattern, String key, boolean matches, AmqpTestContext amqp)
-            throws Exception {
+    void aTopicExchangeMatchesWords(
+            String pattern, String key, boolean matches, AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         String exchange = amqp.exchange(channel, "topic");
         String queue = amqp.boundQueue(channel, exchange, pattern);
@@ -118,7 +118,8 @@ class ExchangesTest {
         assertThat(AmqpTestContext.drain(channel, all)).containsExactly("both");
         assertThat(AmqpTestContext.drain(channel, any)).containsExactly("both", "red", "seven");
         assertThat(AmqpTestContext.drain(channel, unsaid)).containsExactly("both", "red");
-        assertThat(AmqpTestContext.drain(channel, nothing)).containsExactly("both", "red", "seven", "none");
+        assertThat(AmqpTestContext.drain(channel, nothing))
+                .containsExactly("both", "red", "seven", "none");
     }
 
     private static void withHeaders(

@@ -32,7 +32,8 @@ record ExpectedClose(boolean connection, int code, String text) {
         } catch (Throwable thrown) {
             // Only synchronous calls throw. The close reason is checked below in either case.
         }
-        Conditions.await("the channel to be closed", AmqpTestContext.TIMEOUT, () -> !channel.isOpen());
+        Conditions.await(
+                "the channel to be closed", AmqpTestContext.TIMEOUT, () -> !channel.isOpen());
         ShutdownSignalException reason = channel.getCloseReason();
         assertThat(reason.isHardError()).as(reason.getMessage()).isEqualTo(expected.connection());
         assertThat(code(reason)).as(reason.getMessage()).isEqualTo(expected.code());

@@ -40,14 +40,18 @@ class FullDiskTest {
 
     @Test
     void publishersBlockConsumersContinueAndNothingIsLost() throws Exception {
-        assumeTrue(System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node's disk");
+        assumeTrue(
+                System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(),
+                "only our own node's disk");
         assumeTrue(Boolean.getBoolean("mainstay.long"), "writes gigabytes: with --long");
         long free = directory.toFile().getUsableSpace();
-        assumeTrue(free > HEADROOM_BYTES + (BALLAST_MIB + 512L) * MIB, "not enough disk to fill some");
+        assumeTrue(
+                free > HEADROOM_BYTES + (BALLAST_MIB + 512L) * MIB, "not enough disk to fill some");
         Path ballast = directory.resolve("ballast");
         try (NodeProcess node =
                 NodeProcess.start(
-                        directory.resolve("node"), "disk.watermark-bytes=" + (free - HEADROOM_BYTES))) {
+                        directory.resolve("node"),
+                        "disk.watermark-bytes=" + (free - HEADROOM_BYTES))) {
             BrokerFixture broker = BrokerFixture.of(node);
             // These connections are left to die with the node. The node does not read a blocked
             // connection, so closing it would hang.
@@ -55,7 +59,8 @@ class FullDiskTest {
             Connection consuming = broker.factory().newConnection();
             List<String> notifications = new CopyOnWriteArrayList<>();
             publishing.addBlockedListener(
-                    reason -> notifications.add("blocked: " + reason), () -> notifications.add("unblocked"));
+                    reason -> notifications.add("blocked: " + reason),
+                    () -> notifications.add("unblocked"));
             Channel publisher = publishing.createChannel();
             publisher.confirmSelect();
             publisher.queueDeclare(QUEUE, true, false, false, null);
@@ -65,7 +70,8 @@ class FullDiskTest {
             publisher.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
 
             write(ballast);
-            Conditions.await("the publisher to be blocked", ALARM_TIMEOUT, () -> !notifications.isEmpty());
+            Conditions.await(
+                    "the publisher to be blocked", ALARM_TIMEOUT, () -> !notifications.isEmpty());
             assertThat(notifications.getFirst()).contains("low on disk");
             AmqpTestContext.send(publisher, QUEUE, "late");
 
@@ -79,13 +85,15 @@ class FullDiskTest {
             assertThat(inbox.isEmpty()).as("what waits is not in the queue").isTrue();
 
             Files.delete(ballast);
-            Conditions.await("the publisher to go on", ALARM_TIMEOUT, () -> notifications.size() > 1);
+            Conditions.await(
+                    "the publisher to go on", ALARM_TIMEOUT, () -> notifications.size() > 1);
             assertThat(notifications.get(1)).isEqualTo("unblocked");
             publisher.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
             assertThat(inbox.nextText()).isEqualTo("late");
 
             write(ballast);
-            Conditions.await("it to be blocked again", ALARM_TIMEOUT, () -> notifications.size() > 2);
+            Conditions.await(
+                    "it to be blocked again", ALARM_TIMEOUT, () -> notifications.size() > 2);
             consumer.basicAck(MESSAGES + 1, false);
             // The close-ok arrives after the node has accepted the ack.
             consumer.close();

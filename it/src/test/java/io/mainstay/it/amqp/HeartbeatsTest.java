@@ -21,7 +21,8 @@ class HeartbeatsTest {
     private static final int HEARTBEAT_SECONDS = 4;
 
     @Test
-    void unreachableConsumersUnackedMessagesAreRequeued(AmqpTestContext amqp, BrokerFixture broker) throws Exception {
+    void unreachableConsumersUnackedMessagesAreRequeued(AmqpTestContext amqp, BrokerFixture broker)
+            throws Exception {
         Channel here = amqp.confirmChannel();
         String queue = amqp.queue(here);
         AmqpTestContext.sendConfirmed(here, queue, "a", "b");
@@ -43,7 +44,8 @@ class HeartbeatsTest {
             GetResponse first = AmqpTestContext.take(here, queue);
             assertThat(AmqpTestContext.text(first)).isEqualTo("a");
             assertThat(first.getEnvelope().isRedeliver()).isTrue();
-            Conditions.await("the client to miss the broker", AmqpTestContext.TIMEOUT, () -> !far.isOpen());
+            Conditions.await(
+                    "the client to miss the broker", AmqpTestContext.TIMEOUT, () -> !far.isOpen());
             assertThat(far.getCloseReason()).hasCauseInstanceOf(MissedHeartbeatException.class);
         }
     }

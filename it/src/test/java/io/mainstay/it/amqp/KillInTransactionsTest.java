@@ -42,7 +42,9 @@ class KillInTransactionsTest {
 
     @Test
     void everyQueueHasAllOrNothingAfterSigkill() throws Exception {
-        assumeTrue(System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node is killed");
+        assumeTrue(
+                System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(),
+                "only our own node is killed");
         long seed = Long.getLong("mainstay.seed", System.nanoTime());
         Random random = new Random(seed);
         int whole = 0;
@@ -67,7 +69,9 @@ class KillInTransactionsTest {
                 // Kill at a random point of the following transactions.
                 int until = steps.get() + random.nextInt(PUBLISHERS * STEPS);
                 Conditions.await(
-                        until + " steps in " + place, AmqpTestContext.TIMEOUT, () -> steps.get() >= until);
+                        until + " steps in " + place,
+                        AmqpTestContext.TIMEOUT,
+                        () -> steps.get() >= until);
                 node.kill();
                 for (Thread publisher : publishers) {
                     publisher.join();
@@ -126,7 +130,8 @@ class KillInTransactionsTest {
     }
 
     /// Drains the queue, checks the order, and returns the message count by transaction.
-    private static Map<Integer, Integer> drain(BrokerFixture broker, String queue) throws Exception {
+    private static Map<Integer, Integer> drain(BrokerFixture broker, String queue)
+            throws Exception {
         Map<Integer, Integer> found = new TreeMap<>();
         try (Connection connection = broker.factory().newConnection()) {
             Channel channel = connection.createChannel();

@@ -45,7 +45,9 @@ class KillUnderPublishersTest {
 
     @Test
     void everyConfirmedMessageIsDeliveredAfterSigkill() throws Exception {
-        assumeTrue(System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node is killed");
+        assumeTrue(
+                System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(),
+                "only our own node is killed");
         long seed = Long.getLong("mainstay.seed", System.nanoTime());
         Random random = new Random(seed);
         long total = 0;
@@ -90,7 +92,8 @@ class KillUnderPublishersTest {
         return threads;
     }
 
-    private static void publishUntilKilled(BrokerFixture broker, String prefix, Set<String> confirmed) {
+    private static void publishUntilKilled(
+            BrokerFixture broker, String prefix, Set<String> confirmed) {
         ConcurrentNavigableMap<Long, String> open = new ConcurrentSkipListMap<>();
         // Bounds the number of unconfirmed messages on a slow disk.
         Semaphore permits = new Semaphore(MAX_UNCONFIRMED);

@@ -9,8 +9,8 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,7 +43,9 @@ class LowMemoryTest {
 
     @Test
     void publishersBlockAndConsumersContinueUntilMemoryIsFree() throws Exception {
-        assumeTrue(System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node's memory");
+        assumeTrue(
+                System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(),
+                "only our own node's memory");
         assumeTrue(Boolean.getBoolean("mainstay.long"), "takes a minute: with --long");
         try (NodeProcess node =
                         NodeProcess.start(
@@ -60,7 +62,8 @@ class LowMemoryTest {
             assertThat(health(node).status()).isEqualTo(200);
 
             Socket greedy = holdInTransactions(BrokerFixture.of(node).factory());
-            Conditions.await("the publisher to be blocked", AmqpTestContext.TIMEOUT, () -> !told.isEmpty());
+            Conditions.await(
+                    "the publisher to be blocked", AmqpTestContext.TIMEOUT, () -> !told.isEmpty());
             assertThat(told).containsExactly("blocked: low on memory");
             TestHttp.Response health = health(node);
             assertThat(health.status()).isEqualTo(503);

@@ -11,9 +11,9 @@ import com.rabbitmq.client.Envelope;
 import com.rabbitmq.client.MessageProperties;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,7 +54,9 @@ class ManyLaggingQueuesTest {
 
     @Test
     void heapSufficesAndTheChannelWithAllUnackedMessagesCloses() throws Exception {
-        assumeTrue(System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node's heap");
+        assumeTrue(
+                System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(),
+                "only our own node's heap");
         try (NodeProcess node =
                         NodeProcess.start(
                                 JavaProcess.sameJava(), List.of(HEAP), directory.resolve("node"));
@@ -82,13 +84,18 @@ class ManyLaggingQueuesTest {
             for (Future<?> one : published) {
                 one.get(PUBLISH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             }
-            Conditions.await("some of it to be in hand", AmqpTestContext.TIMEOUT, () -> unacked.get() > QUEUES);
+            Conditions.await(
+                    "some of it to be in hand",
+                    AmqpTestContext.TIMEOUT,
+                    () -> unacked.get() > QUEUES);
             // The client is still busy with the deliveries it has received.
             greedy.close();
             // Deliveries that were in flight are requeued a moment later.
             for (String queue : List.of(stay.getFirst(), stay.getLast())) {
                 Conditions.await(
-                        "everything to be back", AmqpTestContext.TIMEOUT, () -> count(asking, queue) == ALL);
+                        "everything to be back",
+                        AmqpTestContext.TIMEOUT,
+                        () -> count(asking, queue) == ALL);
             }
             assertThat(asking.consumerCount(stay.getLast())).isZero();
             String withoutConsumer = gone;

@@ -63,8 +63,8 @@ class MaxLengthTest {
     }
 
     /// Declares a queue that dead-letters rejected publishes to the queue `dead`.
-    private static String rejecting(AmqpTestContext amqp, Channel channel, int maxLength, String dead)
-            throws Exception {
+    private static String rejecting(
+            AmqpTestContext amqp, Channel channel, int maxLength, String dead) throws Exception {
         return amqp.queue(
                 channel,
                 Map.of(
@@ -123,7 +123,8 @@ class MaxLengthTest {
     }
 
     @Test
-    void oneFullQueueOfSeveralNacksAndTheOthersKeepTheMessage(AmqpTestContext amqp) throws Exception {
+    void oneFullQueueOfSeveralNacksAndTheOthersKeepTheMessage(AmqpTestContext amqp)
+            throws Exception {
         Channel channel = amqp.channel();
         String exchange = amqp.exchange(channel, "fanout");
         String full =

@@ -73,20 +73,28 @@ class OutboxRelayTest {
             add(database, "", "orders", sent.subList(0, COUNT / 2));
             try (OutboxRelay relay =
                     OutboxRelay.start(database, OutboxRelay.Broker.at(broker), PAUSE)) {
-                Conditions.await("some to be sent", AmqpTestContext.TIMEOUT, () -> waiting(database) < COUNT / 2);
+                Conditions.await(
+                        "some to be sent",
+                        AmqpTestContext.TIMEOUT,
+                        () -> waiting(database) < COUNT / 2);
                 node.kill();
                 add(database, "", "orders", sent.subList(COUNT / 2, COUNT));
                 node.restart();
                 relay.wake();
                 Conditions.await(
-                        "the two that nobody takes", AmqpTestContext.TIMEOUT, () -> waiting(database) == 2);
+                        "the two that nobody takes",
+                        AmqpTestContext.TIMEOUT,
+                        () -> waiting(database) == 2);
                 try (var connection = broker.newConnection();
                         Channel channel = connection.createChannel()) {
                     assertThat(AmqpTestContext.drain(channel, "orders")).isEqualTo(sent);
                     channel.exchangeDeclare("not-there", "fanout");
                     channel.queueDeclare("no-queue", true, false, false, null);
                     channel.queueBind("no-queue", "not-there", "");
-                    Conditions.await("nothing to wait", AmqpTestContext.TIMEOUT, () -> waiting(database) == 0);
+                    Conditions.await(
+                            "nothing to wait",
+                            AmqpTestContext.TIMEOUT,
+                            () -> waiting(database) == 0);
                     assertThat(AmqpTestContext.drain(channel, "no-queue"))
                             .containsExactlyInAnyOrder("no exchange", "no queue");
                 }

@@ -93,7 +93,8 @@ class PrefetchTest {
     }
 
     @Test
-    void queuesAreServedRoundRobinOnAFullChannel(AmqpTestContext amqp, BrokerFixture broker) throws Exception {
+    void queuesAreServedRoundRobinOnAFullChannel(AmqpTestContext amqp, BrokerFixture broker)
+            throws Exception {
         Channel channel = amqp.confirmChannel();
         List<String> queues = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
@@ -114,7 +115,8 @@ class PrefetchTest {
         }
         List<String> served = new ArrayList<>();
         for (int n = 0; n < 150; n++) {
-            Envelope next = deliveries.poll(AmqpTestContext.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            Envelope next =
+                    deliveries.poll(AmqpTestContext.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             assertThat(next).as("delivery " + n).isNotNull();
             served.add(next.getRoutingKey());
             channel.basicAck(next.getDeliveryTag(), false);

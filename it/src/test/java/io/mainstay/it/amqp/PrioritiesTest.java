@@ -100,7 +100,8 @@ class PrioritiesTest {
         assertThat(AmqpTestContext.text(high)).isEqualTo("high a");
         channel.basicNack(high.getEnvelope().getDeliveryTag(), false, true);
         AmqpTestContext.awaitReady(channel, queue, 3);
-        assertThat(AmqpTestContext.drain(channel, queue)).containsExactly("high a", "high b", "low");
+        assertThat(AmqpTestContext.drain(channel, queue))
+                .containsExactly("high a", "high b", "low");
     }
 
     @Test
@@ -115,7 +116,8 @@ class PrioritiesTest {
     }
 
     @Test
-    void highestPriorityMessageGoesToAConsumerWithFreePrefetch(AmqpTestContext amqp) throws Exception {
+    void highestPriorityMessageGoesToAConsumerWithFreePrefetch(AmqpTestContext amqp)
+            throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel, Map.of("x-max-priority", 9));
         channel.basicQos(1);

@@ -31,7 +31,8 @@ class PublishAndConsumeTest {
         // Half of the messages are already enqueued. The rest arrive while the consumer runs.
         AmqpTestContext.send(channel, queue, texts.subList(0, messages / 2).toArray(String[]::new));
         RecordingConsumer inbox = RecordingConsumer.on(amqp.channel(), queue, true, Map.of());
-        AmqpTestContext.send(channel, queue, texts.subList(messages / 2, messages).toArray(String[]::new));
+        AmqpTestContext.send(
+                channel, queue, texts.subList(messages / 2, messages).toArray(String[]::new));
         assertThat(inbox.nextTexts(messages)).isEqualTo(texts);
     }
 
@@ -41,7 +42,8 @@ class PublishAndConsumeTest {
         String exchange = amqp.exchange(channel, "topic");
         String queue = amqp.boundQueue(channel, exchange, "#");
         RecordingConsumer inbox = RecordingConsumer.on(channel, queue);
-        AmqpTestContext.publish(channel, exchange, "some.key", MessageProperties.MINIMAL_BASIC, "m");
+        AmqpTestContext.publish(
+                channel, exchange, "some.key", MessageProperties.MINIMAL_BASIC, "m");
         Delivery delivery = inbox.next();
         assertThat(delivery.getEnvelope().getExchange()).isEqualTo(exchange);
         assertThat(delivery.getEnvelope().getRoutingKey()).isEqualTo("some.key");
@@ -121,7 +123,9 @@ class PublishAndConsumeTest {
                 queue,
                 new BasicProperties.Builder().headers(Map.of("text", text)).build(),
                 new byte[1]);
-        LongString got = (LongString) AmqpTestContext.take(channel, queue).getProps().getHeaders().get("text");
+        LongString got =
+                (LongString)
+                        AmqpTestContext.take(channel, queue).getProps().getHeaders().get("text");
         assertThat(AmqpTestContext.text(got.getBytes())).isEqualTo(text);
     }
 

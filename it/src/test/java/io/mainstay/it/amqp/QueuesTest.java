@@ -60,7 +60,9 @@ class QueuesTest {
                 () -> otherChannel.queueDeclarePassive(queue));
         Channel another = amqp.channel();
         ExpectedClose.verify(
-                ExpectedClose.channel(405, "RESOURCE_LOCKED"), another, () -> RecordingConsumer.on(another, queue));
+                ExpectedClose.channel(405, "RESOURCE_LOCKED"),
+                another,
+                () -> RecordingConsumer.on(another, queue));
         owner.close();
         Conditions.await("the queue to go", AmqpTestContext.TIMEOUT, () -> !exists(amqp, queue));
     }
@@ -90,7 +92,8 @@ class QueuesTest {
     }
 
     @Test
-    void channelCloseCompletesAfterItsAutoDeleteQueueIsDeleted(AmqpTestContext amqp) throws Exception {
+    void channelCloseCompletesAfterItsAutoDeleteQueueIsDeleted(AmqpTestContext amqp)
+            throws Exception {
         Channel closing = amqp.channel();
         String queue = amqp.queueName();
         closing.queueDeclare(queue, false, false, true, null);
@@ -101,12 +104,15 @@ class QueuesTest {
         failing.queueDeclare(queue, false, false, true, null);
         RecordingConsumer.on(failing, queue);
         ExpectedClose.verify(
-                ExpectedClose.channel(404, "no queue"), failing, () -> failing.basicGet("none", true));
+                ExpectedClose.channel(404, "no queue"),
+                failing,
+                () -> failing.basicGet("none", true));
         assertThat(exists(amqp, queue)).isFalse();
     }
 
     @Test
-    void connectionIsClosedForAnErrorAfterItsQueuesAreDeleted(AmqpTestContext amqp) throws Exception {
+    void connectionIsClosedForAnErrorAfterItsQueuesAreDeleted(AmqpTestContext amqp)
+            throws Exception {
         Channel channel = amqp.channel();
         String exclusive = amqp.queueName();
         channel.queueDeclare(exclusive, false, true, false, null);
@@ -159,7 +165,9 @@ class QueuesTest {
                 ExpectedClose.channel(404, "no queue"), getter, () -> getter.basicGet(queue, true));
         Channel consumer = amqp.channel();
         ExpectedClose.verify(
-                ExpectedClose.channel(404, "no queue"), consumer, () -> RecordingConsumer.on(consumer, queue));
+                ExpectedClose.channel(404, "no queue"),
+                consumer,
+                () -> RecordingConsumer.on(consumer, queue));
         Channel binder = amqp.channel();
         ExpectedClose.verify(
                 ExpectedClose.channel(404, "no queue"),

@@ -36,7 +36,8 @@ class ReconnectTest {
     }
 
     @Test
-    void itsExclusiveQueueIsDeclaredAgain(AmqpTestContext amqp, BrokerFixture broker) throws Exception {
+    void itsExclusiveQueueIsDeclaredAgain(AmqpTestContext amqp, BrokerFixture broker)
+            throws Exception {
         String queue = amqp.queueName();
         for (int i = 0; i < TIMES; i++) {
             BreakableConnector client = new BreakableConnector(broker);
@@ -49,7 +50,8 @@ class ReconnectTest {
     }
 
     @Test
-    void itsExclusiveConsumerConsumesAgain(AmqpTestContext amqp, BrokerFixture broker) throws Exception {
+    void itsExclusiveConsumerConsumesAgain(AmqpTestContext amqp, BrokerFixture broker)
+            throws Exception {
         String queue = amqp.queue(amqp.channel());
         for (int i = 0; i < TIMES; i++) {
             BreakableConnector client = new BreakableConnector(broker);

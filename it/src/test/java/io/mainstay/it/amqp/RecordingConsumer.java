@@ -29,7 +29,8 @@ final class RecordingConsumer extends DefaultConsumer {
         return on(channel, queue, false, Map.of());
     }
 
-    static RecordingConsumer on(Channel channel, String queue, boolean autoAck, Map<String, Object> arguments)
+    static RecordingConsumer on(
+            Channel channel, String queue, boolean autoAck, Map<String, Object> arguments)
             throws IOException {
         RecordingConsumer inbox = new RecordingConsumer(channel);
         channel.basicConsume(queue, autoAck, "", false, false, arguments, inbox);
@@ -55,9 +56,11 @@ final class RecordingConsumer extends DefaultConsumer {
 
     /// Waits for the next delivery.
     Delivery next() throws InterruptedException {
-        Delivery delivery = deliveries.poll(AmqpTestContext.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        Delivery delivery =
+                deliveries.poll(AmqpTestContext.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         if (delivery == null) {
-            throw new AssertionError("no delivery within " + AmqpTestContext.TIMEOUT.toSeconds() + " s");
+            throw new AssertionError(
+                    "no delivery within " + AmqpTestContext.TIMEOUT.toSeconds() + " s");
         }
         return delivery;
     }

@@ -27,7 +27,8 @@ class RestartTest {
     @Test
     void onlyDurableStateSurvivesARestart() throws Exception {
         assumeTrue(
-                System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node is restarted");
+                System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(),
+                "only our own node is restarted");
         try (NodeProcess node = NodeProcess.start(directory)) {
             assumeTrue(node.amqpPort() != 0, "the node has no head for AMQP");
             BrokerFixture broker = BrokerFixture.of(node);
@@ -87,7 +88,8 @@ class RestartTest {
                 assertThat(AmqpTestContext.text(got)).isEqualTo("m" + i);
             }
             // A transient message of a durable queue is kept; RabbitMQ may drop it.
-            assertThat(AmqpTestContext.takeText(channel, "durable" + suffix)).isEqualTo("transient");
+            assertThat(AmqpTestContext.takeText(channel, "durable" + suffix))
+                    .isEqualTo("transient");
             assertThat(AmqpTestContext.takeText(channel, "durable" + suffix)).isEqualTo("new");
             assertThat(AmqpTestContext.drain(channel, "durable" + suffix)).isEmpty();
             assertThat(exists(connection, c -> c.queueDeclarePassive("transient" + suffix)))

@@ -52,7 +52,8 @@ class SettlementTest {
     }
 
     @Test
-    void requeuedMessageKeepsItsPositionAndIsMarkedRedelivered(AmqpTestContext amqp) throws Exception {
+    void requeuedMessageKeepsItsPositionAndIsMarkedRedelivered(AmqpTestContext amqp)
+            throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
         AmqpTestContext.send(channel, queue, "a", "b", "c");
@@ -65,7 +66,11 @@ class SettlementTest {
         GetResponse first = AmqpTestContext.take(channel, queue);
         GetResponse second = AmqpTestContext.take(channel, queue);
         GetResponse third = AmqpTestContext.take(channel, queue);
-        assertThat(List.of(AmqpTestContext.text(first), AmqpTestContext.text(second), AmqpTestContext.text(third)))
+        assertThat(
+                        List.of(
+                                AmqpTestContext.text(first),
+                                AmqpTestContext.text(second),
+                                AmqpTestContext.text(third)))
                 .containsExactly("a", "b", "c");
         assertThat(first.getEnvelope().isRedeliver()).isTrue();
         assertThat(second.getEnvelope().isRedeliver()).isTrue();
@@ -195,7 +200,8 @@ class SettlementTest {
     }
 
     @Test
-    void anAutomaticallyAcknowledgedDeliveryCannotBeAcknowledged(AmqpTestContext amqp) throws Exception {
+    void anAutomaticallyAcknowledgedDeliveryCannotBeAcknowledged(AmqpTestContext amqp)
+            throws Exception {
         Channel channel = amqp.channel();
         String queue = amqp.queue(channel);
         AmqpTestContext.send(channel, queue, "a");

@@ -42,7 +42,9 @@ final class SharedBrokerExtension implements ExecutionCondition, ParameterResolv
         }
         return context.getStore(NAMESPACE)
                 .computeIfAbsent(
-                        "amqp " + context.getUniqueId(), key -> new AmqpTestContext(broker), AmqpTestContext.class);
+                        "amqp " + context.getUniqueId(),
+                        key -> new AmqpTestContext(broker),
+                        AmqpTestContext.class);
     }
 
     private static BrokerFixture started() {

@@ -18,7 +18,8 @@ class SingleActiveConsumerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"classic", "quorum"})
-    void standbyConsumersWaitUntilTheActiveOneCloses(String type, AmqpTestContext amqp) throws Exception {
+    void standbyConsumersWaitUntilTheActiveOneCloses(String type, AmqpTestContext amqp)
+            throws Exception {
         Channel publisher = amqp.channel();
         String queue = amqp.queue(publisher, Map.of(SINGLE, true, "x-queue-type", type));
         Channel first = amqp.channel();

@@ -73,7 +73,8 @@ class SlowClientTest {
     }
 
     @Test
-    void unackedMessagesOfADisconnectedConsumerAreRedeliveredInOrder(AmqpTestContext amqp) throws Exception {
+    void unackedMessagesOfADisconnectedConsumerAreRedeliveredInOrder(AmqpTestContext amqp)
+            throws Exception {
         Channel publisher = amqp.confirmChannel();
         String queue = amqp.queue(publisher);
         AmqpTestContext.sendConfirmed(publisher, queue, "a", "b", "c", "d");
@@ -88,7 +89,8 @@ class SlowClientTest {
 
         gate.reset();
 
-        Conditions.await("the client to notice", AmqpTestContext.TIMEOUT, () -> !connection.isOpen());
+        Conditions.await(
+                "the client to notice", AmqpTestContext.TIMEOUT, () -> !connection.isOpen());
         AmqpTestContext.awaitReady(publisher, queue, 4);
         for (String text : new String[] {"a", "b", "c"}) {
             com.rabbitmq.client.GetResponse got = AmqpTestContext.take(publisher, queue);

@@ -44,7 +44,9 @@ class StreamAfterKillTest {
 
     @Test
     void offsetsStayAndNothingConfirmedIsLost() throws Exception {
-        assumeTrue(System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node is killed");
+        assumeTrue(
+                System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(),
+                "only our own node is killed");
         try (NodeProcess node = NodeProcess.start(directory)) {
             assumeTrue(node.amqpPort() != 0, "the node has no head for AMQP");
             BrokerFixture broker = BrokerFixture.of(node);
@@ -63,7 +65,8 @@ class StreamAfterKillTest {
     }
 
     /// Publishes and reads, and kills the node while messages are in flight.
-    private void round(BrokerFixture broker, NodeProcess node, Set<String> confirmed) throws Exception {
+    private void round(BrokerFixture broker, NodeProcess node, Set<String> confirmed)
+            throws Exception {
         Connection connection = broker.factory().newConnection();
         try {
             Channel reader = connection.createChannel();
@@ -81,7 +84,8 @@ class StreamAfterKillTest {
                 }
             }
             send(publisher);
-            Conditions.await("something to be read", AmqpTestContext.TIMEOUT, () -> !seen.isEmpty());
+            Conditions.await(
+                    "something to be read", AmqpTestContext.TIMEOUT, () -> !seen.isEmpty());
             node.kill();
         } finally {
             connection.abort();
@@ -105,7 +109,9 @@ class StreamAfterKillTest {
             public void handleDelivery(
                     String consumerTag, Envelope envelope, BasicProperties properties, byte[] body)
                     throws IOException {
-                seen.put((Long) properties.getHeaders().get("x-stream-offset"), AmqpTestContext.text(body));
+                seen.put(
+                        (Long) properties.getHeaders().get("x-stream-offset"),
+                        AmqpTestContext.text(body));
                 channel.basicAck(envelope.getDeliveryTag(), false);
             }
         };
@@ -117,7 +123,9 @@ class StreamAfterKillTest {
             Channel channel = connection.createChannel();
             channel.basicQos(WINDOW);
             int messages = AmqpTestContext.readyCount(channel, STREAM);
-            RecordingConsumer inbox = RecordingConsumer.on(channel, STREAM, false, Map.of("x-stream-offset", "first"));
+            RecordingConsumer inbox =
+                    RecordingConsumer.on(
+                            channel, STREAM, false, Map.of("x-stream-offset", "first"));
             for (long offset = 0; offset < messages; offset++) {
                 Delivery delivery = inbox.next();
                 assertThat(delivery.getProperties().getHeaders())

@@ -28,13 +28,15 @@ class StreamsTest {
         String queue = amqp.queue(channel, Map.of("x-queue-type", "stream"));
         channel.confirmSelect();
         for (int i = 0; i < MESSAGES; i++) {
-            AmqpTestContext.publish(channel, "", queue, MessageProperties.MINIMAL_PERSISTENT_BASIC, "m" + i);
+            AmqpTestContext.publish(
+                    channel, "", queue, MessageProperties.MINIMAL_PERSISTENT_BASIC, "m" + i);
         }
         channel.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
         return queue;
     }
 
-    private static RecordingConsumer read(AmqpTestContext amqp, String queue, Object offset) throws Exception {
+    private static RecordingConsumer read(AmqpTestContext amqp, String queue, Object offset)
+            throws Exception {
         Channel channel = amqp.channel();
         channel.basicQos(100);
         return RecordingConsumer.on(channel, queue, false, Map.of("x-stream-offset", offset));
@@ -89,7 +91,8 @@ class StreamsTest {
         String queue = stream(amqp);
         Channel channel = amqp.channel();
         channel.basicQos(5);
-        RecordingConsumer inbox = RecordingConsumer.on(channel, queue, false, Map.of("x-stream-offset", "first"));
+        RecordingConsumer inbox =
+                RecordingConsumer.on(channel, queue, false, Map.of("x-stream-offset", "first"));
         for (int i = 0; i < MESSAGES; i++) {
             Delivery delivery = inbox.next();
             assertThat(AmqpTestContext.text(delivery.getBody())).isEqualTo("m" + i);
@@ -107,7 +110,8 @@ class StreamsTest {
         if (inTransactions) {
             channel.txSelect();
         }
-        RecordingConsumer inbox = RecordingConsumer.on(channel, queue, false, Map.of("x-stream-offset", "first"));
+        RecordingConsumer inbox =
+                RecordingConsumer.on(channel, queue, false, Map.of("x-stream-offset", "first"));
         for (int i = 0; i < MESSAGES; i++) {
             Delivery delivery = inbox.next();
             assertThat(AmqpTestContext.text(delivery.getBody())).isEqualTo("m" + i);
@@ -132,7 +136,8 @@ class StreamsTest {
         assertThat(read(amqp, queue, "1h").nextTexts(MESSAGES)).isEqualTo(from(0));
         assertThat(read(amqp, queue, -1).nextTexts(MESSAGES)).isEqualTo(from(0));
         RecordingConsumer behindTheEnd = read(amqp, queue, MESSAGES + 1L);
-        RecordingConsumer inTheFuture = read(amqp, queue, new Date(System.currentTimeMillis() + 86_400_000));
+        RecordingConsumer inTheFuture =
+                read(amqp, queue, new Date(System.currentTimeMillis() + 86_400_000));
         AmqpTestContext.send(amqp.channel(), queue, "new", "newer");
         assertThat(behindTheEnd.nextText()).isEqualTo("newer");
         assertThat(inTheFuture.nextText()).isEqualTo("new");
@@ -144,7 +149,9 @@ class StreamsTest {
                             "invalid arg 'x-stream-offset' for queue '%s' in vhost '/': {invalid_stream_offset_arg,{longstr,<<\"%s\">>}}"
                                     .formatted(queue, wrong)),
                     channel,
-                    () -> RecordingConsumer.on(channel, queue, false, Map.of("x-stream-offset", wrong)));
+                    () ->
+                            RecordingConsumer.on(
+                                    channel, queue, false, Map.of("x-stream-offset", wrong)));
         }
     }
 
@@ -153,7 +160,8 @@ class StreamsTest {
         String queue = stream(amqp);
         Channel channel = prefetching(amqp);
         channel.txSelect();
-        RecordingConsumer inbox = RecordingConsumer.on(channel, queue, false, Map.of("x-stream-offset", "first"));
+        RecordingConsumer inbox =
+                RecordingConsumer.on(channel, queue, false, Map.of("x-stream-offset", "first"));
         long tag = inbox.next().getEnvelope().getDeliveryTag();
         channel.basicNack(tag, false, true);
         channel.txRollback();
@@ -169,7 +177,8 @@ class StreamsTest {
         Channel channel = amqp.channel();
         channel.basicQos(3);
         channel.txSelect();
-        RecordingConsumer inbox = RecordingConsumer.on(channel, queue, false, Map.of("x-stream-offset", "first"));
+        RecordingConsumer inbox =
+                RecordingConsumer.on(channel, queue, false, Map.of("x-stream-offset", "first"));
         for (int i = 0; i < MESSAGES; i++) {
             Delivery delivery = inbox.next();
             assertThat(AmqpTestContext.text(delivery.getBody())).isEqualTo("m" + i);
@@ -205,7 +214,9 @@ class StreamsTest {
         Conditions.await(
                 "the stream to be cut off",
                 AmqpTestContext.TIMEOUT,
-                () -> AmqpTestContext.readyCount(channel, small) == 10 && AmqpTestContext.readyCount(channel, young) == 0);
+                () ->
+                        AmqpTestContext.readyCount(channel, small) == 10
+                                && AmqpTestContext.readyCount(channel, young) == 0);
         AmqpTestContext.sendConfirmed(channel, young, "new");
         Delivery first = read(amqp, small, "first").next();
         assertThat(first.getProperties().getHeaders()).containsEntry("x-stream-offset", 190L);
@@ -244,7 +255,9 @@ class StreamsTest {
             Channel its = amqp.channel();
             its.basicQos(200);
             channels.add(its);
-            inboxes.add(RecordingConsumer.on(its, queue, false, Map.of("x-stream-offset", reader * 1_000)));
+            inboxes.add(
+                    RecordingConsumer.on(
+                            its, queue, false, Map.of("x-stream-offset", reader * 1_000)));
         }
         for (int reader = 0; reader < inboxes.size(); reader++) {
             for (int i = reader * 1_000; i < messages; i++) {
@@ -264,7 +277,8 @@ class StreamsTest {
         Channel unlimited = amqp.channel();
         unlimited.basicQos(10, true);
         ExpectedClose.verify(
-                ExpectedClose.channel(406, "consumer prefetch count is not set for '" + shown + "'"),
+                ExpectedClose.channel(
+                        406, "consumer prefetch count is not set for '" + shown + "'"),
                 unlimited,
                 () -> RecordingConsumer.on(unlimited, queue));
         Channel priority = prefetching(amqp);
@@ -315,7 +329,8 @@ class StreamsTest {
     }
 
     private static long tag(Channel channel, String queue) throws Exception {
-        RecordingConsumer inbox = RecordingConsumer.on(channel, queue, false, Map.of("x-stream-offset", "first"));
+        RecordingConsumer inbox =
+                RecordingConsumer.on(channel, queue, false, Map.of("x-stream-offset", "first"));
         return inbox.next().getEnvelope().getDeliveryTag();
     }
 }

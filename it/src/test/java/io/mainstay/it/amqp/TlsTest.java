@@ -54,7 +54,8 @@ class TlsTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        assumeTrue(System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node's TLS");
+        assumeTrue(
+                System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node's TLS");
         own = TestCertificate.create(directory.resolve("node-tls"), "EC");
         orders = TestCertificate.create(directory.resolve("orders-tls"), "RSA", SUBJECT);
         Path clientCa = directory.resolve("ca.pem");
@@ -95,12 +96,16 @@ class TlsTest {
     }
 
     /// @param clientCertificate the client's certificate, or null for none
-    private static SSLContext trusting(@Nullable TestCertificate clientCertificate) throws Exception {
+    private static SSLContext trusting(@Nullable TestCertificate clientCertificate)
+            throws Exception {
         TrustManagerFactory trust =
                 TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(store(own.trustStore()));
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(clientCertificate == null ? null : keys(clientCertificate), trust.getTrustManagers(), null);
+        context.init(
+                clientCertificate == null ? null : keys(clientCertificate),
+                trust.getTrustManagers(),
+                null);
         return context;
     }
 
@@ -200,7 +205,8 @@ class TlsTest {
                 .isNotInstanceOf(AuthenticationFailureException.class);
     }
 
-    private static ConnectionFactory external(@Nullable TestCertificate clientCertificate) throws Exception {
+    private static ConnectionFactory external(@Nullable TestCertificate clientCertificate)
+            throws Exception {
         ConnectionFactory factory = factory();
         factory.useSslProtocol(trusting(clientCertificate));
         factory.setSaslConfig(DefaultSaslConfig.EXTERNAL);

@@ -123,7 +123,8 @@ final class TraceCollector implements AutoCloseable {
                 count + " spans of trace " + trace + " among " + spans,
                 AmqpTestContext.TIMEOUT,
                 () -> {
-                    List<ReceivedSpan> of = spans.stream().filter(s -> s.trace().equals(trace)).toList();
+                    List<ReceivedSpan> of =
+                            spans.stream().filter(s -> s.trace().equals(trace)).toList();
                     return of.size() >= count ? of : null;
                 });
     }

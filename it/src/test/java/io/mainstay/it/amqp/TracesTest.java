@@ -11,8 +11,8 @@ import com.rabbitmq.client.GetResponse;
 
 import io.mainstay.it.amqp.TraceCollector.ReceivedSpan;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.ReservedPorts;
 import io.opentelemetry.proto.trace.v1.Span.SpanKind;
 
 import org.junit.jupiter.api.AfterAll;
@@ -56,7 +56,9 @@ class TracesTest {
 
     @BeforeAll
     static void start() throws Exception {
-        assumeTrue(System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node's traces");
+        assumeTrue(
+                System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(),
+                "only our own node's traces");
         collector = new TraceCollector(ReservedPorts.reserve());
         node =
                 NodeProcess.start(
@@ -171,7 +173,9 @@ class TracesTest {
         channel.basicGet(queue, true);
 
         List<ReceivedSpan> seen = collector.await(trace, 2);
-        assertThat(seen).extracting(ReceivedSpan::name).containsExactly("publish " + queue, "get " + queue);
+        assertThat(seen)
+                .extracting(ReceivedSpan::name)
+                .containsExactly("publish " + queue, "get " + queue);
         assertThat(seen.getLast().attribute("mainstay.outcome")).isEqualTo("auto_acked");
         assertThat(collector.spans())
                 .allMatch(span -> span.parent().equals(PARENT))
@@ -222,7 +226,8 @@ class TracesTest {
 
     private long get(String from) throws Exception {
         GetResponse got =
-                Conditions.awaitValue("a message", AmqpTestContext.TIMEOUT, () -> channel.basicGet(from, false));
+                Conditions.awaitValue(
+                        "a message", AmqpTestContext.TIMEOUT, () -> channel.basicGet(from, false));
         return got.getEnvelope().getDeliveryTag();
     }
 
@@ -285,7 +290,10 @@ class TracesTest {
         }
         RecordingConsumer inbox = RecordingConsumer.on(channel, queue, true, Map.of());
         inbox.nextTexts(15_000);
-        Conditions.await("the node to say it", AmqpTestContext.TIMEOUT, () -> log().contains("Cannot export spans"));
+        Conditions.await(
+                "the node to say it",
+                AmqpTestContext.TIMEOUT,
+                () -> log().contains("Cannot export spans"));
         Conditions.await(
                 "the lost ones to be counted",
                 AmqpTestContext.TIMEOUT,
@@ -300,7 +308,9 @@ class TracesTest {
                     return collector.spans().isEmpty() ? null : collector;
                 });
         Conditions.await(
-                "the node to say it", AmqpTestContext.TIMEOUT, () -> log().contains("accepts spans again"));
+                "the node to say it",
+                AmqpTestContext.TIMEOUT,
+                () -> log().contains("accepts spans again"));
         assertThat(log()).containsOnlyOnce("Cannot export spans");
         assertThat(metric("mainstay_traces_sent_total")).isPositive();
     }

@@ -53,7 +53,8 @@ class TransactedRequeueTest {
     }
 
     /// Requeues four deliveries, each in its own transaction.
-    private static void requeueAll(Channel channel, RecordingConsumer inbox, boolean again) throws Exception {
+    private static void requeueAll(Channel channel, RecordingConsumer inbox, boolean again)
+            throws Exception {
         List<Delivery> four = List.of(inbox.next(), inbox.next(), inbox.next(), inbox.next());
         assertThat(four)
                 .extracting(each -> AmqpTestContext.text(each.getBody()))
@@ -113,7 +114,8 @@ class TransactedRequeueTest {
         assertThat(inbox.nextTexts(4)).containsExactlyElementsOf(FOUR);
         // Closing the channel requeues its unacked messages once more.
         channel.close();
-        assertThat(RecordingConsumer.on(amqp.channel(), queue).nextTexts(4)).containsExactlyElementsOf(FOUR);
+        assertThat(RecordingConsumer.on(amqp.channel(), queue).nextTexts(4))
+                .containsExactlyElementsOf(FOUR);
     }
 
     @Test

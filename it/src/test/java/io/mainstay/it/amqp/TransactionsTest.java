@@ -203,7 +203,8 @@ class TransactionsTest {
         channel.txSelect();
         AmqpTestContext.send(channel, full, "a", "b");
         AmqpTestContext.send(channel, other, "c");
-        ExpectedClose.verify(ExpectedClose.channel(406, "partial tx completion"), channel, channel::txCommit);
+        ExpectedClose.verify(
+                ExpectedClose.channel(406, "partial tx completion"), channel, channel::txCommit);
         Channel reader = amqp.channel();
         assertThat(AmqpTestContext.drain(reader, full)).containsExactly("a");
         assertThat(AmqpTestContext.drain(reader, other)).containsExactly("c");
@@ -225,9 +226,13 @@ class TransactionsTest {
     void aCommitWithoutSelectIsRejected(AmqpTestContext amqp) throws Exception {
         Channel channel = amqp.channel();
         ExpectedClose.verify(
-                ExpectedClose.channel(406, "channel is not transactional"), channel, channel::txCommit);
+                ExpectedClose.channel(406, "channel is not transactional"),
+                channel,
+                channel::txCommit);
         Channel other = amqp.channel();
         ExpectedClose.verify(
-                ExpectedClose.channel(406, "channel is not transactional"), other, other::txRollback);
+                ExpectedClose.channel(406, "channel is not transactional"),
+                other,
+                other::txRollback);
     }
 }

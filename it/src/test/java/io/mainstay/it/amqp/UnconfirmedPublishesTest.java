@@ -19,7 +19,8 @@ class UnconfirmedPublishesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void getOnAnotherChannelSeesAnUnconfirmedMessage(boolean durable, AmqpTestContext amqp) throws Exception {
+    void getOnAnotherChannelSeesAnUnconfirmedMessage(boolean durable, AmqpTestContext amqp)
+            throws Exception {
         Connection connection = amqp.connect();
         Channel sender = connection.createChannel();
         Channel getter = connection.createChannel();
@@ -75,7 +76,8 @@ class UnconfirmedPublishesTest {
             AmqpTestContext.send(sender, queue, "m");
             Channel other = connection.createChannel();
             ExpectedClose.verify(
-                    ExpectedClose.channel(406, "queue '%s' in vhost '/' not empty".formatted(queue)),
+                    ExpectedClose.channel(
+                            406, "queue '%s' in vhost '/' not empty".formatted(queue)),
                     other,
                     () -> other.queueDelete(queue, false, true));
             assertThat(sender.queuePurge(queue).getMessageCount()).isEqualTo(1);

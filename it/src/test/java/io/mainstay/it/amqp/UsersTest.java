@@ -12,8 +12,8 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.ShutdownSignalException;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,7 +39,9 @@ class UsersTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) {
-        assumeTrue(System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node's users");
+        assumeTrue(
+                System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(),
+                "only our own node's users");
         node = NodeProcess.start(directory.resolve("node"));
     }
 
@@ -96,7 +98,8 @@ class UsersTest {
     }
 
     private static void awaitClosed(Connection connection, int code, String message) {
-        Conditions.await("the connection to be closed", AmqpTestContext.TIMEOUT, () -> !connection.isOpen());
+        Conditions.await(
+                "the connection to be closed", AmqpTestContext.TIMEOUT, () -> !connection.isOpen());
         ShutdownSignalException reason = connection.getCloseReason();
         assertThat(reason.getMessage()).contains("reply-code=" + code).contains(message);
     }
@@ -202,7 +205,8 @@ class UsersTest {
             user("impersonator");
             Channel impersonator = connection.createChannel();
             impersonator.basicPublish("", queue, bob, new byte[0]);
-            assertThat(AmqpTestContext.take(impersonator, queue).getProps().getUserId()).isEqualTo("bob");
+            assertThat(AmqpTestContext.take(impersonator, queue).getProps().getUserId())
+                    .isEqualTo("bob");
         }
     }
 }

@@ -54,7 +54,9 @@ class WaitingMessageTest {
 
     @Test
     void diskDoesNotFillUpAndIdleMessagesAreDeliveredUnchanged() throws Exception {
-        assumeTrue(System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(), "only our own node's disk");
+        assumeTrue(
+                System.getProperty(BrokerFixture.ADDRESS, "").isEmpty(),
+                "only our own node's disk");
         List<byte[]> waiting = new ArrayList<>();
         for (int bytes : SIZES) {
             byte[] body = new byte[bytes];
@@ -77,9 +79,12 @@ class WaitingMessageTest {
             }
             awaitSmallJournal();
             AtomicLong published = new AtomicLong();
-            Thread killed = Thread.ofPlatform().start(() -> sendTrafficUntilKilled(broker, published));
+            Thread killed =
+                    Thread.ofPlatform().start(() -> sendTrafficUntilKilled(broker, published));
             Conditions.await(
-                    "some to have passed", AmqpTestContext.TIMEOUT, () -> published.get() >= BEFORE_KILL);
+                    "some to have passed",
+                    AmqpTestContext.TIMEOUT,
+                    () -> published.get() >= BEFORE_KILL);
             node.kill();
             killed.join();
             node.restart();
@@ -133,7 +138,10 @@ class WaitingMessageTest {
         long messages = (long) TRAFFIC_MIB * MIB / TRAFFIC_MESSAGE_BYTES;
         for (long i = 0; i < messages; i++) {
             publisher.basicPublish(
-                    "", "passed-" + i % BUSY_QUEUES, MessageProperties.MINIMAL_PERSISTENT_BASIC, body);
+                    "",
+                    "passed-" + i % BUSY_QUEUES,
+                    MessageProperties.MINIMAL_PERSISTENT_BASIC,
+                    body);
             published.incrementAndGet();
             if (i % WINDOW == WINDOW - 1) {
                 publisher.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
@@ -141,7 +149,9 @@ class WaitingMessageTest {
         }
         publisher.waitForConfirmsOrDie(AmqpTestContext.TIMEOUT.toMillis());
         Conditions.await(
-                "all to have passed", AmqpTestContext.TIMEOUT, () -> passed.get() >= messages * TRAFFIC_MESSAGE_BYTES);
+                "all to have passed",
+                AmqpTestContext.TIMEOUT,
+                () -> passed.get() >= messages * TRAFFIC_MESSAGE_BYTES);
         publisher.close();
         consumer.close();
     }
@@ -157,7 +167,8 @@ class WaitingMessageTest {
     private long journalBytes() {
         // A file that is deleted meanwhile has length 0.
         File[] files =
-                directory.resolve("data")
+                directory
+                        .resolve("data")
                         .resolve("journal")
                         .toFile()
                         .listFiles((in, name) -> !name.startsWith("spare-"));

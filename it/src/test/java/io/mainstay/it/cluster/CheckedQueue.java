@@ -117,7 +117,9 @@ final class CheckedQueue implements AutoCloseable {
         if (publishPort == node) {
             synchronized (publisherLock) {
                 Conditions.await(
-                        "confirms of " + name, TIMEOUT, () -> unconfirmed.isEmpty() || !violations.isEmpty());
+                        "confirms of " + name,
+                        TIMEOUT,
+                        () -> unconfirmed.isEmpty() || !violations.isEmpty());
                 publishing.close();
                 publishing = connect(elsewhere);
                 channel = openConfirmChannel(publishing);
@@ -171,7 +173,10 @@ final class CheckedQueue implements AutoCloseable {
         long now = System.nanoTime();
         longestNanos = Math.max(longestNanos, now - confirmNanos);
         confirmNanos = now;
-        var answered = multiple ? unconfirmed.headMap(tag, true) : unconfirmed.subMap(tag, true, tag, true);
+        var answered =
+                multiple
+                        ? unconfirmed.headMap(tag, true)
+                        : unconfirmed.subMap(tag, true, tag, true);
         int count = answered.size();
         answered.clear();
         confirmed.addAndGet(count);
@@ -203,7 +208,8 @@ final class CheckedQueue implements AutoCloseable {
                     public void handleDelivery(
                             String tag, Envelope envelope, BasicProperties properties, byte[] body)
                             throws IOException {
-                        if (onDelivery(its, ByteBuffer.wrap(body).getLong(), envelope.isRedeliver())) {
+                        if (onDelivery(
+                                its, ByteBuffer.wrap(body).getLong(), envelope.isRedeliver())) {
                             its.basicAck(envelope.getDeliveryTag(), false);
                         }
                     }
@@ -243,8 +249,14 @@ final class CheckedQueue implements AutoCloseable {
     void stopAndDrain() throws Exception {
         stopped = true;
         publisher.join();
-        Conditions.await("confirms of " + name, TIMEOUT, () -> unconfirmed.isEmpty() || !violations.isEmpty());
-        Conditions.await("messages of " + name, TIMEOUT, () -> highestReceived == sent - 1 || !violations.isEmpty());
+        Conditions.await(
+                "confirms of " + name,
+                TIMEOUT,
+                () -> unconfirmed.isEmpty() || !violations.isEmpty());
+        Conditions.await(
+                "messages of " + name,
+                TIMEOUT,
+                () -> highestReceived == sent - 1 || !violations.isEmpty());
     }
 
     @Override

@@ -3,9 +3,9 @@ package io.mainstay.it.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
-import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -92,7 +92,8 @@ class ConcurrentBootstrapTest {
     }
 
     private static void awaitRegistered(NodeProcess node, String id) {
-        Conditions.await(id, TIMEOUT, () -> TestHttp.get(node.eurekaUrl() + "apps/").body().contains(id));
+        Conditions.await(
+                id, TIMEOUT, () -> TestHttp.get(node.eurekaUrl() + "apps/").body().contains(id));
     }
 
     private static void empty(Path directory) throws IOException {
@@ -136,6 +137,8 @@ class ConcurrentBootstrapTest {
         Conditions.await(
                 "the same cluster with the new node in the place of the old one",
                 TIMEOUT,
-                () -> clusterViews().size() == 1 && clusterViews().toString().contains("[2, 3, 4]"));
+                () ->
+                        clusterViews().size() == 1
+                                && clusterViews().toString().contains("[2, 3, 4]"));
     }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.zookeeper.ZooKeeperClients;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -92,7 +92,8 @@ class CoordinationFaultsTest {
                 awaitAllWatch(clients);
                 assertThat(shared.violations).as("after %s of seed %d", kind, seed).isEmpty();
                 assertThat(store.violations()).as("after %s of seed %d", kind, seed).isEmpty();
-                assertThat(clients.getFirst().rootChildren()).contains("client0", "client1", "client2");
+                assertThat(clients.getFirst().rootChildren())
+                        .contains("client0", "client1", "client2");
             }
             Conditions.await(
                     "hand-overs of the lock", TIMEOUT, () -> store.handovers() >= LOCK_HANDOVERS);
@@ -146,7 +147,8 @@ class CoordinationFaultsTest {
                         try {
                             Matcher leader =
                                     LEADER.matcher(
-                                            TestHttp.get(node.httpUrl() + "/api/v1/cluster").body());
+                                            TestHttp.get(node.httpUrl() + "/api/v1/cluster")
+                                                    .body());
                             if (leader.find() && Integer.parseInt(leader.group(1)) > 0) {
                                 return Integer.parseInt(leader.group(1)) - 1;
                             }

@@ -32,7 +32,8 @@ final class EarlierBuild {
     /// Builds the commit and returns its class path.
     ///
     /// @param directory receives the sources and classes
-    static String classpath(Path directory, String commit) throws IOException, InterruptedException {
+    static String classpath(Path directory, String commit)
+            throws IOException, InterruptedException {
         Path sources = Files.createDirectories(directory.resolve("earlier"));
         Path archive = directory.resolve("earlier.tar");
         run(REPOSITORY, directory, "git", "archive", "-o", archive.toString(), commit);

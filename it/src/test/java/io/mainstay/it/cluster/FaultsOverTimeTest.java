@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.network.TestNetwork;
 import io.mainstay.testkit.network.ProxiedNetwork;
+import io.mainstay.testkit.network.TestNetwork;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -54,9 +54,18 @@ class FaultsOverTimeTest {
             FaultTimeline timeline =
                     new FaultTimeline(
                             List.of(
-                                    new ProgressTracker("messages confirmed", MIN_GAP_MS, application::confirms),
-                                    new ProgressTracker("messages delivered", MIN_GAP_MS, application::arrivals),
-                                    new ProgressTracker("instances registered", MIN_GAP_MS, services::responseCount),
+                                    new ProgressTracker(
+                                            "messages confirmed",
+                                            MIN_GAP_MS,
+                                            application::confirms),
+                                    new ProgressTracker(
+                                            "messages delivered",
+                                            MIN_GAP_MS,
+                                            application::arrivals),
+                                    new ProgressTracker(
+                                            "instances registered",
+                                            MIN_GAP_MS,
+                                            services::responseCount),
                                     new ProgressTracker(
                                             "znodes read and written",
                                             MIN_GAP_MS,

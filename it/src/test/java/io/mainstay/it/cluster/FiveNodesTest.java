@@ -45,7 +45,8 @@ class FiveNodesTest {
             NodeProcess four = cluster.join("four");
             NodeProcess five = cluster.join("five");
             awaitStatus(one, "or two if one of them has no data replicas.");
-            try (RollingDeploymentLoad load = new RollingDeploymentLoad("SHOP", List.of(one, three, four));
+            try (RollingDeploymentLoad load =
+                            new RollingDeploymentLoad("SHOP", List.of(one, three, four));
                     CheckedQueue queue =
                             new CheckedQueue(
                                     "orders", four.amqpPort(), three.amqpPort(), PER_SECOND)) {

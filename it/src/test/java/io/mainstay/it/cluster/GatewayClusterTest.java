@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -103,7 +103,8 @@ class GatewayClusterTest {
                 first.kill();
                 changeUnderAnotherLeader(three.nodes().get(1), last);
                 int before = visitors.successCount();
-                Conditions.await("more of them", TIMEOUT, () -> visitors.successCount() > before + 100);
+                Conditions.await(
+                        "more of them", TIMEOUT, () -> visitors.successCount() > before + 100);
                 assertThat(visitors.lost()).isEmpty();
                 assertThat(visitors.failoverCount()).isPositive();
             }
@@ -133,7 +134,10 @@ class GatewayClusterTest {
         Conditions.await(
                 "the new route on the other node",
                 TIMEOUT,
-                () -> TestHttp.get("http://127.0.0.1:" + gatewayPort(second) + "/b").body().equals("b"));
+                () ->
+                        TestHttp.get("http://127.0.0.1:" + gatewayPort(second) + "/b")
+                                .body()
+                                .equals("b"));
     }
 
     /// The limit is a burst of twenty and one request per minute. Each node would allow that many

@@ -38,7 +38,8 @@ final class HeartbeatingClient implements HealthyRegistryClient {
     private volatile boolean registered;
     private int node;
 
-    HeartbeatingClient(String app, String id, int leaseSeconds, List<NodeProcess> nodes, int first) {
+    HeartbeatingClient(
+            String app, String id, int leaseSeconds, List<NodeProcess> nodes, int first) {
         this.app = app;
         this.id = id;
         this.leaseSeconds = leaseSeconds;

@@ -10,10 +10,10 @@ import com.rabbitmq.client.ConnectionFactory;
 
 import io.mainstay.cli.CliJson;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.ReservedPorts;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.network.TestHost;
 
 import org.junit.jupiter.api.Test;
@@ -49,7 +49,8 @@ class ImpairedNodeTest {
         assumeTrue(SmallDisk.isPossible(), "a tmpfs in a mount namespace (unshare)");
         SmallDisk disk = new SmallDisk(directory.resolve("one"));
         List<TestHost> hosts = List.of(disk.host(), TestHost.local(), TestHost.local());
-        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory, hosts, SmallDisk.SETTINGS)) {
+        try (ThreeNodeCluster cluster =
+                new ThreeNodeCluster(directory, hosts, SmallDisk.SETTINGS)) {
             NodeProcess one = cluster.nodes().get(0);
             NodeProcess two = cluster.nodes().get(1);
             NodeProcess three = cluster.nodes().get(2);
@@ -142,7 +143,8 @@ class ImpairedNodeTest {
         SmallDisk first = new SmallDisk(directory.resolve("one"));
         SmallDisk second = new SmallDisk(directory.resolve("two"));
         List<TestHost> hosts = List.of(first.host(), second.host(), TestHost.local());
-        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory, hosts, SmallDisk.SETTINGS)) {
+        try (ThreeNodeCluster cluster =
+                new ThreeNodeCluster(directory, hosts, SmallDisk.SETTINGS)) {
             NodeProcess three = cluster.nodes().get(2);
             List<String> events = new CopyOnWriteArrayList<>();
             // Left to die with the node, because closing a blocked connection would hang.
@@ -174,7 +176,8 @@ class ImpairedNodeTest {
         assumeTrue(SmallDisk.isPossible(), "a tmpfs in a mount namespace (unshare)");
         SmallDisk disk = new SmallDisk(directory.resolve("one"));
         List<TestHost> hosts = List.of(disk.host(), TestHost.local(), TestHost.local());
-        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory, hosts, SmallDisk.SETTINGS)) {
+        try (ThreeNodeCluster cluster =
+                new ThreeNodeCluster(directory, hosts, SmallDisk.SETTINGS)) {
             NodeProcess one = cluster.nodes().get(0);
             NodeProcess two = cluster.nodes().get(1);
             disk.exhaust(one);
@@ -241,7 +244,8 @@ class ImpairedNodeTest {
                         "127.0.0.1",
                         "127.0.0.1:" + ReservedPorts.reserve());
         try (ThreeNodeCluster cluster =
-                new ThreeNodeCluster(directory, List.of(small, TestHost.local(), TestHost.local()))) {
+                new ThreeNodeCluster(
+                        directory, List.of(small, TestHost.local(), TestHost.local()))) {
             NodeProcess two = cluster.nodes().get(1);
 
             awaitBody(two, "/api/v1/overview", "Node one is low on memory");

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.network.TestNetwork;
 import io.mainstay.testkit.network.ProxiedNetwork;
+import io.mainstay.testkit.network.TestNetwork;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -49,7 +49,8 @@ class IsolatedNodeTest {
     void instancesOnAnIsolatedNodeSurviveThePartition() throws Exception {
         try (TestNetwork network = new ProxiedNetwork(3, directory);
                 ThreeNodeCluster cluster =
-                        new ThreeNodeCluster(directory, network.hosts(), "registry.cut-off-ms=1000")) {
+                        new ThreeNodeCluster(
+                                directory, network.hosts(), "registry.cut-off-ms=1000")) {
             List<NodeProcess> nodes = cluster.nodes();
             NodeProcess alone = nodes.getLast();
             try (HeartbeatingClient old =
@@ -65,7 +66,8 @@ class IsolatedNodeTest {
                 try (HeartbeatingClient newcomer =
                         new HeartbeatingClient("NEW", "new", LEASE_SECONDS, List.of(alone), 0)) {
                     await(alone, true, "old", "new");
-                    assertThat(RegistryPoller.fetchIds(nodes.getFirst())).doesNotContain("old", "new");
+                    assertThat(RegistryPoller.fetchIds(nodes.getFirst()))
+                            .doesNotContain("old", "new");
                     network.heal();
                     for (NodeProcess node : nodes) {
                         await(node, true, "old", "new");

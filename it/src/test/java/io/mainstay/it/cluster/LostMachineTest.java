@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.it.CliRunner;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -45,7 +45,8 @@ class LostMachineTest {
         try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory)) {
             NodeProcess one = cluster.nodes().get(0);
             NodeProcess two = cluster.nodes().get(1);
-            try (RollingDeploymentLoad load = new RollingDeploymentLoad("SHOP", List.of(one, two))) {
+            try (RollingDeploymentLoad load =
+                    new RollingDeploymentLoad("SHOP", List.of(one, two))) {
                 cluster.nodes().get(2).kill();
                 assertThat(runCli(one, "cluster", "replace", "three", "--dry-run").out())
                         .contains("A new machine joins", "If it restarts, it exits");
@@ -58,7 +59,8 @@ class LostMachineTest {
                 cluster.awaitVoters();
                 cluster.awaitHealth();
 
-                assertThat(runCli(one, "cluster", "remove", "one", "--yes").exitCode()).isEqualTo(6);
+                assertThat(runCli(one, "cluster", "remove", "one", "--yes").exitCode())
+                        .isEqualTo(6);
                 CliRunner.Result removed = runCli(one, "cluster", "remove", "two", "--yes");
                 assertThat(removed.exitCode()).as(removed.toString()).isZero();
                 Conditions.await("the end of its process", TIMEOUT, () -> !two.process().isAlive());

@@ -9,8 +9,8 @@ import com.rabbitmq.client.MessageProperties;
 
 import io.mainstay.it.CliRunner;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -64,7 +64,8 @@ class MajorityLostTest {
             NodeProcess two = cluster.nodes().get(1);
             NodeProcess three = cluster.nodes().get(2);
             List<String> registered;
-            try (RollingDeploymentLoad load = new RollingDeploymentLoad("SHOP", List.of(one, two, three))) {
+            try (RollingDeploymentLoad load =
+                    new RollingDeploymentLoad("SHOP", List.of(one, two, three))) {
                 Conditions.await("some services", TIMEOUT, () -> load.registered().size() > 5);
                 registered = load.registered();
             }
@@ -88,13 +89,16 @@ class MajorityLostTest {
 
             assertThat(run("cluster", "recover", "--data", data("two")).out())
                     .contains(
-                            "knew 2 other nodes", "that have no replica on this node", "Nothing was changed");
+                            "knew 2 other nodes",
+                            "that have no replica on this node",
+                            "Nothing was changed");
             CliRunner.Result recovered = run("cluster", "recover", "--data", data("two"), "--yes");
             assertThat(recovered.exitCode()).as(recovered.toString()).isZero();
             two.restart();
             awaitRegistered(two, registered);
             assertThat(readyCount(two)).isEqualTo(MESSAGES);
-            try (HeartbeatingClient fresh = new HeartbeatingClient("SHOP", "after", 60, List.of(two), 0)) {
+            try (HeartbeatingClient fresh =
+                    new HeartbeatingClient("SHOP", "after", 60, List.of(two), 0)) {
                 awaitRegistered(two, List.of("after"));
                 assertBothAreRejected(one, three);
                 assertThat(fresh.violations()).isEmpty();

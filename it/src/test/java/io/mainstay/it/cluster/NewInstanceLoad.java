@@ -29,7 +29,8 @@ final class NewInstanceLoad implements AutoCloseable {
         for (int i = 0; !stopped; i++) {
             String id = "new-" + i;
             try {
-                EurekaTestClient calls = new EurekaTestClient(nodes.get(i % nodes.size()).eurekaUrl());
+                EurekaTestClient calls =
+                        new EurekaTestClient(nodes.get(i % nodes.size()).eurekaUrl());
                 if (calls.register("NEW" + i % 5, id, LEASE_SECONDS) == 204) {
                     acknowledged.add(id);
                 }

@@ -52,7 +52,9 @@ final class QueueBacklog implements AutoCloseable {
         for (int queue = 0; queue < QUEUES; queue++) {
             String name = name(queue);
             Conditions.await(
-                    "all messages of " + name, TIMEOUT, () -> channel.messageCount(name) == MESSAGES);
+                    "all messages of " + name,
+                    TIMEOUT,
+                    () -> channel.messageCount(name) == MESSAGES);
         }
     }
 

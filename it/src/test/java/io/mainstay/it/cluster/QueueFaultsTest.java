@@ -107,7 +107,8 @@ class QueueFaultsTest {
                 assertThat(queue.violations).as("%s, seed %d", queue.name, seed).isEmpty();
             }
             System.out.println(
-                    "QueueFaultsTest, an application that recovers: " + application.stopAndVerify());
+                    "QueueFaultsTest, an application that recovers: "
+                            + application.stopAndVerify());
             if (pika != null) {
                 pika.stopAndVerify();
             }
@@ -143,7 +144,8 @@ class QueueFaultsTest {
 
     /// Checks that a node that was paused while a queue was declared has that queue for its next
     /// client.
-    private static void assertCatchesUpOnDeclarations(NodeProcess behind, NodeProcess other) throws Exception {
+    private static void assertCatchesUpOnDeclarations(NodeProcess behind, NodeProcess other)
+            throws Exception {
         try (Connection early = connect(behind);
                 Connection declaring = connect(other);
                 Channel asks = early.createChannel()) {

@@ -80,7 +80,9 @@ final class RecoveringApplication implements AutoCloseable {
         channel.addConfirmListener(
                 (tag, multiple) -> {
                     var answered =
-                            multiple ? unconfirmed.headMap(tag, true) : unconfirmed.subMap(tag, true, tag, true);
+                            multiple
+                                    ? unconfirmed.headMap(tag, true)
+                                    : unconfirmed.subMap(tag, true, tag, true);
                     confirmed.addAll(answered.values());
                     answered.clear();
                 },

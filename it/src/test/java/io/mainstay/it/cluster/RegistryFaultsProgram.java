@@ -86,7 +86,8 @@ final class RegistryFaultsProgram {
                             fault, (System.nanoTime() - start) / 1_000_000);
                     assertThat(test.violations()).as("after %s of seed %d", fault, seed).isEmpty();
                 }
-                longestMs = test.watched.stream().mapToLong(RegistryPoller::longestMs).max().orElse(0);
+                longestMs =
+                        test.watched.stream().mapToLong(RegistryPoller::longestMs).max().orElse(0);
             } finally {
                 test.stop();
             }
@@ -115,7 +116,8 @@ final class RegistryFaultsProgram {
         Set<String> beating = new TreeSet<>();
         for (int i = 0; i < HEARTBEATING_CLIENTS; i++) {
             beating.add("i-" + i);
-            residents.add(new HeartbeatingClient("APP" + i % 3, "i-" + i, lease, cluster.nodes(), i));
+            residents.add(
+                    new HeartbeatingClient("APP" + i % 3, "i-" + i, lease, cluster.nodes(), i));
         }
         awaitAllRegistered(Set.of());
         List<String> streaming = new ArrayList<>();
@@ -126,7 +128,8 @@ final class RegistryFaultsProgram {
         }
         residents.add(new StreamingRegistryClient("library", streaming, "app0"));
         residents.add(new NetflixEurekaClient("netflix", urls, lease, beating));
-        SpringRegistryClient stock = SpringRegistryClient.stock(directory, cluster.eurekaUrls(1), lease);
+        SpringRegistryClient stock =
+                SpringRegistryClient.stock(directory, cluster.eurekaUrls(1), lease);
         SpringRegistryClient starter =
                 SpringRegistryClient.starter(directory, String.join(",", streaming.reversed()));
         residents.add(stock);

@@ -1,7 +1,7 @@
 package io.mainstay.it.cluster;
 
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -47,7 +47,10 @@ final class RollingDeploymentLoad implements AutoCloseable {
 
     /// Returns the ids of the instances whose registration has been acknowledged.
     synchronized List<String> registered() {
-        return clients.stream().filter(HeartbeatingClient::isRegistered).map(HeartbeatingClient::id).toList();
+        return clients.stream()
+                .filter(HeartbeatingClient::isRegistered)
+                .map(HeartbeatingClient::id)
+                .toList();
     }
 
     synchronized List<String> violations() {

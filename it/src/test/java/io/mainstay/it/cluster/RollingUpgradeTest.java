@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.mainstay.it.CliRunner;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.network.TestHost;
 
 import org.junit.jupiter.api.Test;
@@ -40,7 +40,8 @@ class RollingUpgradeTest {
     }
 
     /// Moves the applications to another node first, as an operator would.
-    static void replace(ThreeNodeCluster cluster, CheckedQueue queue, NodeProcess node, String classpath)
+    static void replace(
+            ThreeNodeCluster cluster, CheckedQueue queue, NodeProcess node, String classpath)
             throws Exception {
         List<NodeProcess> nodes = cluster.nodes();
         NodeProcess next = nodes.get((nodes.indexOf(node) + 1) % nodes.size());
@@ -56,7 +57,9 @@ class RollingUpgradeTest {
                 JavaProcess.sameClasspath(),
                 NextRelease.classpath(directory),
                 nodes ->
-                        assertThat(TestHttp.get(nodes.getFirst().httpUrl() + "/api/v1/cluster").body())
+                        assertThat(
+                                        TestHttp.get(nodes.getFirst().httpUrl() + "/api/v1/cluster")
+                                                .body())
                                 .containsPattern("\"format\"\\s*:\\s*" + (FormatLevel.NEWEST + 1)));
     }
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.cli.CliJson;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.ReservedPorts;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JoinSettings;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -64,7 +64,9 @@ class SixNodesTest {
 
     private void awaitHealthy() {
         Conditions.await(
-                "a healthy cluster", TIMEOUT, () -> "HEALTHY".equals(CliJson.member(cluster(), "state")));
+                "a healthy cluster",
+                TIMEOUT,
+                () -> "HEALTHY".equals(CliJson.member(cluster(), "state")));
     }
 
     private List<Object> nodesWithReplicas() throws Exception {

@@ -1,8 +1,8 @@
 package io.mainstay.it.cluster;
 
-import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.network.TestHost;
 
 import java.io.IOException;

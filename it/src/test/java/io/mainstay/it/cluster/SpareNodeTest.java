@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.CliRunner;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -95,7 +95,8 @@ class SpareNodeTest {
     /// An operator cancels the move. Then the target node is killed, and then the source node.
     @Test
     void replicaMoveSurvivesKillsOfItsSourceAndTarget() throws Exception {
-        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory, "cluster.copy-bytes-per-second=1MiB")) {
+        try (ThreeNodeCluster cluster =
+                new ThreeNodeCluster(directory, "cluster.copy-bytes-per-second=1MiB")) {
             NodeProcess one = cluster.nodes().get(0);
             NodeProcess two = cluster.nodes().get(1);
             NodeProcess three = cluster.nodes().get(2);

@@ -1,8 +1,8 @@
 package io.mainstay.it.cluster;
 
 import io.mainstay.it.ExamplePaths;
-import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.DemoServiceProcess;
+import io.mainstay.testkit.JavaProcess;
 
 import java.io.IOException;
 import java.nio.file.Path;

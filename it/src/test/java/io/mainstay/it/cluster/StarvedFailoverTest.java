@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.network.TestNetwork;
 import io.mainstay.testkit.network.ProxiedNetwork;
+import io.mainstay.testkit.network.TestNetwork;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -1,10 +1,10 @@
 package io.mainstay.it.cluster;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
-import io.mainstay.testkit.JoinSettings;
 import io.mainstay.testkit.JavaProcess;
+import io.mainstay.testkit.JoinSettings;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.network.TestHost;
 
 import java.io.IOException;
@@ -52,7 +52,8 @@ public final class ThreeNodeCluster implements AutoCloseable {
     }
 
     /// @param classpath the class path of the program that the nodes run
-    ThreeNodeCluster(String classpath, Path home, List<TestHost> hosts, String... settings) throws Exception {
+    ThreeNodeCluster(String classpath, Path home, List<TestHost> hosts, String... settings)
+            throws Exception {
         this.classpath = classpath;
         this.home = home;
         this.settings = settings;

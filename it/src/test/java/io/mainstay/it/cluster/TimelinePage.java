@@ -1,7 +1,7 @@
 package io.mainstay.it.cluster;
 
-import io.mainstay.it.cluster.ProgressTracker.Gap;
 import io.mainstay.it.cluster.FaultTimeline.FaultEvent;
+import io.mainstay.it.cluster.ProgressTracker.Gap;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +11,8 @@ import java.util.TreeMap;
 
 /// Renders a [FaultTimeline] as an HTML page: a chart with one bar per gap, taller for longer gaps,
 /// and a table of the gaps by fault.
-record TimelinePage(String title, long lengthMs, List<FaultEvent> faults, List<ProgressTracker> lanes) {
+record TimelinePage(
+        String title, long lengthMs, List<FaultEvent> faults, List<ProgressTracker> lanes) {
 
     private static final int LABELS = 210;
     private static final int WIDTH = 1_000;

@@ -27,7 +27,8 @@ class TimelineTest {
         succeed(1_120, 1_200);
         lane.finish(5_000);
         assertThat(lane.gaps())
-                .containsExactly(new ProgressTracker.Gap(120, 1_120), new ProgressTracker.Gap(1_200, 5_000));
+                .containsExactly(
+                        new ProgressTracker.Gap(120, 1_120), new ProgressTracker.Gap(1_200, 5_000));
     }
 
     @Test

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.it.CliRunner;
 import io.mainstay.kernel.group.FormatLevel;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.network.TestHost;
 
 import org.junit.jupiter.api.Test;

@@ -8,8 +8,8 @@ import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 
-import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestCertificate;
 
 import org.jspecify.annotations.Nullable;
@@ -120,10 +120,12 @@ class ClientCertificatesTest {
 
     @Test
     void clientCertificateIsForwardedAndRouteCertificateIsPresented() throws Exception {
-        TestCertificate ann = TestCertificate.create(directory.resolve("ann"), "EC", "CN=ann,O=Shop");
+        TestCertificate ann =
+                TestCertificate.create(directory.resolve("ann"), "EC", "CN=ann,O=Shop");
         TestCertificate port = TestCertificate.create(directory.resolve("port"), "EC", "CN=port");
         TestCertificate shop = TestCertificate.create(directory.resolve("shop"), "EC", "CN=shop");
-        TestCertificate service = TestCertificate.create(directory.resolve("service"), "EC", "CN=s");
+        TestCertificate service =
+                TestCertificate.create(directory.resolve("service"), "EC", "CN=s");
         Path shown = Files.createDirectories(directory.resolve("shown"));
         Files.copy(shop.certificate(), shown.resolve("shop.crt"));
         Files.copy(shop.key(), shown.resolve("shop.key"));

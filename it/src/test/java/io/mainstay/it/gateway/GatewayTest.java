@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 
 import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
-import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -159,13 +159,15 @@ class GatewayTest {
     private static void assertRollsBack(NodeProcess node, String url) throws Exception {
         String versions = node.httpUrl() + "/api/v1/gateway/versions";
         Matcher before =
-                Pattern.compile("\"revision\"\\s*:\\s*(\\d+)").matcher(TestHttp.get(versions).body());
+                Pattern.compile("\"revision\"\\s*:\\s*(\\d+)")
+                        .matcher(TestHttp.get(versions).body());
         assertThat(before.find()).isTrue();
         String routes = node.httpUrl() + "/api/v1/gateway/routes";
         assertThat(TestHttp.call("DELETE", routes + "/orders", "").status()).isEqualTo(200);
         assertThat(TestHttp.get(url).status()).isEqualTo(404);
         assertThat(TestHttp.get(versions).body()).contains("removal of route orders");
-        assertThat(TestHttp.call("POST", versions + "/" + before.group(1), "").status()).isEqualTo(200);
+        assertThat(TestHttp.call("POST", versions + "/" + before.group(1), "").status())
+                .isEqualTo(200);
         assertThat(TestHttp.get(url).status()).isEqualTo(200);
     }
 
@@ -204,7 +206,9 @@ class GatewayTest {
         Files.writeString(file, ROUTES.replace("lb://orders", target));
         try (NodeProcess node =
                 NodeProcess.start(
-                        directory.resolve("node"), "gateway.port=" + port, "gateway.config=" + file)) {
+                        directory.resolve("node"),
+                        "gateway.port=" + port,
+                        "gateway.config=" + file)) {
             String url = "http://127.0.0.1:" + port;
             assertThat(TestHttp.get(url + "/api/orders/1").body()).isEqualTo("one /orders/1");
             Files.writeString(file, "spring.cloud.gateway.routes: [{id: a, uri: nowhere}]");

@@ -3,8 +3,8 @@ package io.mainstay.it.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestCertificate;
 
 import org.junit.jupiter.api.Test;

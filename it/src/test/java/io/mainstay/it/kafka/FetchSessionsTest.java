@@ -128,7 +128,8 @@ class FetchSessionsTest {
         assertThat(fetch(next(1), 0, List.of()).responses()).isEmpty();
         send(next(2).setTopics(List.of()), LONG_MS, client);
         long offset = publish(7);
-        PartitionData returned = partitionsOf(client.receive(FetchResponse.class).data()).getFirst();
+        PartitionData returned =
+                partitionsOf(client.receive(FetchResponse.class).data()).getFirst();
         assertThat(returned.partitionIndex()).isEqualTo(7);
         assertThat(returned.highWatermark()).isEqualTo(offset + 1);
         assertThat(FetchResponse.recordsSize(returned)).isPositive();

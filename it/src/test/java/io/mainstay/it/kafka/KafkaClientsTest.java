@@ -322,7 +322,8 @@ class KafkaClientsTest {
                     .hasMessageContaining("mainstay cluster replace");
             move(admin, partition, 1);
             // 'kafka-reassign-partitions.sh --verify' does this as its last step.
-            deleteSetting(admin, ConfigResource.Type.BROKER, "1", "leader.replication.throttled.rate");
+            deleteSetting(
+                    admin, ConfigResource.Type.BROKER, "1", "leader.replication.throttled.rate");
             deleteSetting(
                     admin,
                     ConfigResource.Type.TOPIC,
@@ -331,8 +332,8 @@ class KafkaClientsTest {
         }
     }
 
-    private static void deleteSetting(Admin admin, ConfigResource.Type type, String name, String setting)
-            throws Exception {
+    private static void deleteSetting(
+            Admin admin, ConfigResource.Type type, String name, String setting) throws Exception {
         AlterConfigOp gone =
                 new AlterConfigOp(new ConfigEntry(setting, ""), AlterConfigOp.OpType.DELETE);
         admin.incrementalAlterConfigs(Map.of(new ConfigResource(type, name), List.of(gone)))

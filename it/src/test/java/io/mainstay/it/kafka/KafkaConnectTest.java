@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.ExamplePaths;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.ReservedPorts;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mainstay.it.cluster.ThreeNodeCluster;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.FaultProxy;
-import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestCertificate;
 
 import org.apache.kafka.clients.admin.Admin;

@@ -2,9 +2,9 @@ package io.mainstay.it.kafka;
 
 import io.mainstay.it.ExamplePaths;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.ReservedPorts;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,7 +61,10 @@ public final class KafkaProcess implements AutoCloseable {
         Files.writeString(
                 file,
                 SETTINGS.formatted(
-                        port, ReservedPorts.reserve(), home.resolve("data"), String.join("\n", settings)));
+                        port,
+                        ReservedPorts.reserve(),
+                        home.resolve("data"),
+                        String.join("\n", settings)));
         List<String> format =
                 List.of("format", "-t", "bWFpbnN0YXktdGVzdHMxMg", "-c", file.toString());
         try (JavaProcess tool = run(home, "kafka.tools.StorageTool", format)) {

@@ -3,9 +3,9 @@ package io.mainstay.it.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestCertificate;
+import io.mainstay.testkit.TestHttp;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;

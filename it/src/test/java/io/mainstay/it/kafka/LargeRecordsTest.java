@@ -7,8 +7,8 @@ import io.mainstay.it.cluster.ThreeNodeCluster;
 import io.mainstay.server.Main;
 import io.mainstay.server.node.ServerNode;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;

@@ -99,7 +99,9 @@ class MinInSyncReplicasTest {
     void writesWithAllAcksNeedThatManyReplicas() throws Exception {
         try (ExecutorService starts = Executors.newFixedThreadPool(3)) {
             List<Callable<ServerNode>> three =
-                    IntStream.range(0, 3).<Callable<ServerNode>>mapToObj(i -> () -> start(i)).toList();
+                    IntStream.range(0, 3)
+                            .<Callable<ServerNode>>mapToObj(i -> () -> start(i))
+                            .toList();
             for (Future<ServerNode> node : starts.invokeAll(three)) {
                 nodes.add(node.get());
             }

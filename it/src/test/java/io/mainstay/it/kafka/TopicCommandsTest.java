@@ -2,8 +2,8 @@ package io.mainstay.it.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -26,7 +26,8 @@ class TopicCommandsTest {
             String api = node.httpUrl() + "/api/v1/messaging/";
             String wish = "{\"partitions\":1,\"settings\":{\"retention.ms\":\"-1\"}}";
             assertThat(TestHttp.call("PUT", api + "topics/orders", wish).status()).isEqualTo(200);
-            assertThat(TestHttp.call("PUT", api + "topics/or%20ders", wish).status()).isEqualTo(400);
+            assertThat(TestHttp.call("PUT", api + "topics/or%20ders", wish).status())
+                    .isEqualTo(400);
             try (KafkaProducer<String, String> producer = KafkaClientsTest.producer(node);
                     KafkaConsumer<String, String> consumer =
                             KafkaClientsTest.consumer(node, "group.id", "billing")) {
@@ -64,7 +65,8 @@ class TopicCommandsTest {
                 assertThat(TestHttp.call("PUT", billing, back).body())
                         .contains("{\"partition\":0,\"from\":1,\"to\":0}");
                 assertThat(TestHttp.get(api + "groups/billing").body()).contains("\"lag\":2");
-                assertThat(TestHttp.call("PUT", billing, "{\"to\":\"soon\"}").status()).isEqualTo(400);
+                assertThat(TestHttp.call("PUT", billing, "{\"to\":\"soon\"}").status())
+                        .isEqualTo(400);
             }
             assertThat(TestHttp.call("DELETE", api + "topics/orders", "").status()).isEqualTo(200);
             assertThat(TestHttp.get(api + "topics/orders").status()).isEqualTo(404);

@@ -92,7 +92,9 @@ class TopicFailoverTest {
     private void startThree() throws Exception {
         try (ExecutorService starts = Executors.newFixedThreadPool(3)) {
             List<Callable<ServerNode>> three =
-                    IntStream.range(0, 3).<Callable<ServerNode>>mapToObj(i -> () -> start(i)).toList();
+                    IntStream.range(0, 3)
+                            .<Callable<ServerNode>>mapToObj(i -> () -> start(i))
+                            .toList();
             for (Future<ServerNode> node : starts.invokeAll(three)) {
                 nodes.add(node.get());
             }

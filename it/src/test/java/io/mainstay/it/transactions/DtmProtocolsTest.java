@@ -11,8 +11,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -64,7 +64,8 @@ class DtmProtocolsTest {
     }
 
     private static String post(String call, String json) throws Exception {
-        return TestHttp.call("POST", "http://127.0.0.1:%d/api/%s".formatted(node.dtmPort(), call), json)
+        return TestHttp.call(
+                        "POST", "http://127.0.0.1:%d/api/%s".formatted(node.dtmPort(), call), json)
                 .body();
     }
 
@@ -101,7 +102,8 @@ class DtmProtocolsTest {
                                 {"gid":"flow","trans_type":"workflow","branch_id":"01","op":"action","status":"succeed","data":"taken"}"""))
                 .contains("SUCCESS");
 
-        Conditions.await("the program to be called", TIMEOUT, () -> !shop.callsOf("flow").isEmpty());
+        Conditions.await(
+                "the program to be called", TIMEOUT, () -> !shop.callsOf("flow").isEmpty());
         assertThat(shop.callsOf("flow").getFirst())
                 .isEqualTo(
                         new FakeBranchService.Call(
@@ -221,7 +223,8 @@ class DtmProtocolsTest {
                 .containsExactly(
                         new FakeGrpcBranchService.Call(
                                 "grpc", "01", "shop.Stock/Take", "action", "7 apples"),
-                        new FakeGrpcBranchService.Call("grpc", "02", "shop.Stock/Pay", "action", ""),
+                        new FakeGrpcBranchService.Call(
+                                "grpc", "02", "shop.Stock/Pay", "action", ""),
                         new FakeGrpcBranchService.Call(
                                 "grpc", "01", "shop.Stock/PutBack", "compensate", "7 apples"));
         assertThatThrownBy(() -> FakeGrpcBranchService.call(dtm, "Fly", new byte[0]))
@@ -231,7 +234,8 @@ class DtmProtocolsTest {
     }
 
     private static byte[] topic(String name, String address) {
-        return FakeGrpcBranchService.message(Map.of(1, List.of(bytes(name)), 2, List.of(bytes(address))));
+        return FakeGrpcBranchService.message(
+                Map.of(1, List.of(bytes(name)), 2, List.of(bytes(address))));
     }
 
     private static byte[] paid(String gid, byte[] payload) {
@@ -272,7 +276,10 @@ class DtmProtocolsTest {
                 .hasMessageContaining("does not accept binary payloads");
 
         assertThat(get("unsubscribe?topic=paid&url=" + address)).contains("SUCCESS");
-        assertThatThrownBy(() -> FakeGrpcBranchService.call(dtm, "Unsubscribe", topic("paid", address)))
+        assertThatThrownBy(
+                        () ->
+                                FakeGrpcBranchService.call(
+                                        dtm, "Unsubscribe", topic("paid", address)))
                 .hasMessageContaining("ABORTED");
         FakeGrpcBranchService.call(dtm, "DeleteTopic", topic("paid", ""));
         assertThatThrownBy(() -> FakeGrpcBranchService.call(dtm, "Submit", paid("paid-4", binary)))
@@ -310,7 +317,8 @@ class DtmProtocolsTest {
                                 3, List.of(bytes("01")),
                                 5, List.of(pair("status", "succeed"), pair("op", "action")),
                                 6, List.of(result))));
-        Conditions.await("the program to be called", TIMEOUT, () -> !stock.callsOf("flow-2").isEmpty());
+        Conditions.await(
+                "the program to be called", TIMEOUT, () -> !stock.callsOf("flow-2").isEmpty());
         FakeGrpcBranchService.Call call = stock.callsOf("flow-2").getFirst();
         assertThat(call.method() + " " + call.op()).isEqualTo("workflow.Workflow/Execute order");
         assertThat(call.message()).isEqualTo("\n\b7 apples");
@@ -344,7 +352,8 @@ class DtmProtocolsTest {
     }
 
     private static byte[] pair(String name, String value) {
-        return FakeGrpcBranchService.message(Map.of(1, List.of(bytes(name)), 2, List.of(bytes(value))));
+        return FakeGrpcBranchService.message(
+                Map.of(1, List.of(bytes(name)), 2, List.of(bytes(value))));
     }
 
     private static String text(UnknownFieldSet of, int field) {

@@ -9,8 +9,8 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.GetResponse;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,7 +42,8 @@ class HalfMessagesTest {
     }
 
     private static GetResponse next(Channel channel, String queue) {
-        return Conditions.awaitValue("a message in " + queue, TIMEOUT, () -> channel.basicGet(queue, true));
+        return Conditions.awaitValue(
+                "a message in " + queue, TIMEOUT, () -> channel.basicGet(queue, true));
     }
 
     private static void respond(Channel channel, GetResponse checkBack, String what)

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.it.cluster.ThreeNodeCluster;
 import io.mainstay.it.transactions.SeataFixture.Result;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -87,7 +87,8 @@ class SeataFaultsTest {
     @Test
     void theOldStarterFindsTheNodeByEurekaAndDecodesALockConflict() throws Exception {
         try (NodeProcess node =
-                        NodeProcess.start(directory.resolve("node"), "seata.registry.types=eureka");
+                        NodeProcess.start(
+                                directory.resolve("node"), "seata.registry.types=eureka");
                 SeataFixture seata = new SeataFixture(directory, true)) {
             Conditions.await(
                     "the registration",

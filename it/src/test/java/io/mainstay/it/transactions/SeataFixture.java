@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.ExamplePaths;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.ReservedPorts;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
 
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -240,7 +240,8 @@ public final class SeataFixture implements AutoCloseable {
                 xid + " " + status,
                 Duration.ofMinutes(1),
                 () -> {
-                    String shown = TestHttp.get(node.httpUrl() + "/api/v1/transactions/" + xid).body();
+                    String shown =
+                            TestHttp.get(node.httpUrl() + "/api/v1/transactions/" + xid).body();
                     return shown.contains("\"status\":\"" + status + "\"") ? shown : null;
                 });
     }

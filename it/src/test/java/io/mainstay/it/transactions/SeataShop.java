@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.ExamplePaths;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -47,7 +47,8 @@ final class SeataShop implements AutoCloseable {
 
     /// @param database closed with the shop
     static SeataShop open(Path directory, Database database) throws SQLException {
-        SeataShop shop = new SeataShop(directory, database, NodeProcess.start(directory.resolve("node")));
+        SeataShop shop =
+                new SeataShop(directory, database, NodeProcess.start(directory.resolve("node")));
         shop.createTables();
         return shop;
     }
@@ -109,7 +110,8 @@ final class SeataShop implements AutoCloseable {
         await("the last order", application, () -> application.log().contains("that was all"));
     }
 
-    private static void await(String what, JavaProcess application, Conditions.Condition condition) {
+    private static void await(
+            String what, JavaProcess application, Conditions.Condition condition) {
         Conditions.await(
                 what,
                 TIMEOUT,
@@ -136,7 +138,9 @@ final class SeataShop implements AutoCloseable {
                 "the end of all transactions",
                 application,
                 () -> TestHttp.get(open).body().equals("{\"items\":[]}"));
-        assertThat(acceptedOrders(application)).as(application.log()).hasSizeGreaterThanOrEqualTo(atLeast);
+        assertThat(acceptedOrders(application))
+                .as(application.log())
+                .hasSizeGreaterThanOrEqualTo(atLeast);
         assertThat(application.log()).containsPattern("order \\d+ refused");
 
         Set<Integer> sold = numbers("select id from sold");

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.ExamplePaths;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.ReservedPorts;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -76,7 +76,8 @@ class SpringSagaTest {
         int port = ReservedPorts.reserve();
         try (NodeProcess node = NodeProcess.start(directory.resolve("node"))) {
             try (JavaProcess shop = shop(node, ExamplePaths.springSaga(), port, 1, 100_000)) {
-                Conditions.await("orders", TIMEOUT, () -> shop.log().contains("order " + COUNT + " "));
+                Conditions.await(
+                        "orders", TIMEOUT, () -> shop.log().contains("order " + COUNT + " "));
                 shop.kill();
             }
             try (JavaProcess shop =

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.ExamplePaths;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.ReservedPorts;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.transactions.client.TransactionClient;
 
 import org.h2.jdbcx.JdbcConnectionPool;
@@ -128,7 +128,8 @@ class TransfersTest {
                 continue;
             }
             TestHttp.Response response =
-                    TestHttp.get("http://127.0.0.1:%d/api/dtmsvr/query?gid=%s".formatted(port, gid));
+                    TestHttp.get(
+                            "http://127.0.0.1:%d/api/dtmsvr/query?gid=%s".formatted(port, gid));
             JsonNode transaction = JSON.readTree(response.body()).get("transaction");
             String status = transaction.isNull() ? "none" : transaction.get("status").asString();
             if (!List.of("succeed", "failed", "none").contains(status)) {

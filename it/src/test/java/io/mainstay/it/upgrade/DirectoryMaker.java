@@ -63,7 +63,8 @@ class DirectoryMaker {
                         home,
                         UpgradeTest.settings(groups))) {
             Connection open = FirstReleaseData.connect(node, "guest", "guest");
-            FirstReleaseData.Expected expected = FirstReleaseData.fill(node, open, home.resolve("cache"));
+            FirstReleaseData.Expected expected =
+                    FirstReleaseData.fill(node, open, home.resolve("cache"));
             if (killed) {
                 node.kill();
             } else if (!node.terminate()) {

@@ -10,8 +10,8 @@ import com.rabbitmq.client.GetResponse;
 
 import io.mainstay.client.Credentials;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -59,7 +59,8 @@ final class FirstReleaseData {
         topology(channel);
         messages(channel);
         registry(node);
-        try (RevisionCheckingSubscriber subscriber = new RevisionCheckingSubscriber(node.grpcPort(), cache, Credentials.NONE)) {
+        try (RevisionCheckingSubscriber subscriber =
+                new RevisionCheckingSubscriber(node.grpcPort(), cache, Credentials.NONE)) {
             subscriber.awaitStored();
             // The client saves its views asynchronously.
             Conditions.await(
@@ -161,7 +162,9 @@ final class FirstReleaseData {
         }
         assertAccepted(TestHttp.call("DELETE", eureka(node, "/eureka/") + "apps/S7/a", ""));
         assertAccepted(TestHttp.call("DELETE", eureka(node, "/eureka/") + "apps/S7/b", ""));
-        assertAccepted(TestHttp.call("PUT", node.httpUrl() + "/api/v1/registry/protection?enabled=false", ""));
+        assertAccepted(
+                TestHttp.call(
+                        "PUT", node.httpUrl() + "/api/v1/registry/protection?enabled=false", ""));
     }
 
     private static String eureka(NodeProcess node, String path) {
@@ -214,7 +217,8 @@ final class FirstReleaseData {
         return "Bearer " + token.path("token").asString();
     }
 
-    private static TestHttp.Response asRoot(String method, String url, String json) throws Exception {
+    private static TestHttp.Response asRoot(String method, String url, String json)
+            throws Exception {
         return TestHttp.call(method, url, json, "application/json", "Authorization", basic());
     }
 
@@ -233,13 +237,15 @@ final class FirstReleaseData {
     /// Checks that a client with views cached from the earlier release is notified of new changes.
     static void checkClient(NodeProcess node, Path cache) throws Exception {
         try (RevisionCheckingSubscriber subscriber =
-                new RevisionCheckingSubscriber(node.grpcPort(), cache, Credentials.basic(ROOT, PASSWORD))) {
+                new RevisionCheckingSubscriber(
+                        node.grpcPort(), cache, Credentials.basic(ROOT, PASSWORD))) {
             change(node, subscriber, basic());
         }
     }
 
     /// @param authorization empty if the node requires none
-    static void change(NodeProcess node, RevisionCheckingSubscriber subscriber, String authorization)
+    static void change(
+            NodeProcess node, RevisionCheckingSubscriber subscriber, String authorization)
             throws Exception {
         subscriber.awaitStored();
         String instances = node.httpUrl() + "/api/v1/registry/instances/";
@@ -449,7 +455,8 @@ final class FirstReleaseData {
     }
 
     private static GetResponse take(Channel channel, String queue) {
-        return Conditions.awaitValue("a message in " + queue, TIMEOUT, () -> channel.basicGet(queue, true));
+        return Conditions.awaitValue(
+                "a message in " + queue, TIMEOUT, () -> channel.basicGet(queue, true));
     }
 
     private static byte[] text(String value) {

@@ -44,7 +44,8 @@ final class RevisionCheckingSubscriber implements AutoCloseable {
                             .onChange(
                                     view -> {
                                         if (view.revision() < last[0]) {
-                                            violations.add(service + " went back to " + view.revision());
+                                            violations.add(
+                                                    service + " went back to " + view.revision());
                                         }
                                         last[0] = view.revision();
                                     }));

@@ -36,7 +36,9 @@ class RunningClientTest {
             port = old.grpcPort();
             Connection open = FirstReleaseData.connect(old, "guest", "guest");
             FirstReleaseData.registry(old);
-            subscriber = new RevisionCheckingSubscriber(port, directory.resolve("cache"), Credentials.NONE);
+            subscriber =
+                    new RevisionCheckingSubscriber(
+                            port, directory.resolve("cache"), Credentials.NONE);
             subscriber.awaitStored();
             old.kill();
             open.abort();

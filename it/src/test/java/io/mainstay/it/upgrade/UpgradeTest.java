@@ -57,7 +57,8 @@ class UpgradeTest {
                                 Files.readString(directory.resolve("expected.json")),
                                 FirstReleaseData.Expected.class);
         try (NodeProcess node = NodeProcess.start(directory, settings(groups))) {
-            assertThat(Files.readString(directory.resolve("data/identity"))).startsWith("format=3\n");
+            assertThat(Files.readString(directory.resolve("data/identity")))
+                    .startsWith("format=3\n");
             FirstReleaseData.check(node, expected);
             node.kill();
             node.restart();

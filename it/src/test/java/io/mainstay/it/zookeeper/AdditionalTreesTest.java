@@ -3,8 +3,8 @@ package io.mainstay.it.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.CliRunner;
-import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestCertificate;
 
 import org.apache.zookeeper.CreateMode;

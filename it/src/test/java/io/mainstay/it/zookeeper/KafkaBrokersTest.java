@@ -2,12 +2,12 @@ package io.mainstay.it.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.it.ExamplePaths;
 import io.mainstay.it.CliRunner;
+import io.mainstay.it.ExamplePaths;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.ReservedPorts;
 
 import org.apache.curator.test.TestingServer;
 import org.apache.kafka.clients.admin.Admin;
@@ -51,7 +51,8 @@ class KafkaBrokersTest {
     }
 
     /// @param replicationFactor the replication factor of the brokers' internal topics
-    private JavaProcess start(String zooKeeper, int broker, int replicationFactor) throws IOException {
+    private JavaProcess start(String zooKeeper, int broker, int replicationFactor)
+            throws IOException {
         Path properties = directory.resolve("broker-" + broker + ".properties");
         Files.write(
                 properties,

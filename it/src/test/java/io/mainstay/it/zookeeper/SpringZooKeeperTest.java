@@ -46,7 +46,9 @@ class SpringZooKeeperTest {
             SpringProgram program, String kind, String what, Predicate<String> wanted) {
         program.await(
                 kind + ": " + what,
-                () -> !program.linesAfter(kind).isEmpty() && wanted.test(program.linesAfter(kind).getLast()));
+                () ->
+                        !program.linesAfter(kind).isEmpty()
+                                && wanted.test(program.linesAfter(kind).getLast()));
     }
 
     private static void awaitGreeting(SpringProgram program, String greeting) {
@@ -82,7 +84,8 @@ class SpringZooKeeperTest {
                     awaitInstances(one, 2);
                     String both =
                             Collections.max(
-                                    one.linesAfter("instances"), Comparator.comparingInt(String::length));
+                                    one.linesAfter("instances"),
+                                    Comparator.comparingInt(String::length));
                     assertThat(both.split(" ")).doesNotHaveDuplicates().hasSize(2);
                     awaitInstances(two, both);
                     node.kill();

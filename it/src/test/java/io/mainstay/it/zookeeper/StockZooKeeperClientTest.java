@@ -3,9 +3,9 @@ package io.mainstay.it.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
-import io.mainstay.testkit.NodeProcess;
 
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;

@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.it.CliRunner;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -210,7 +210,8 @@ class ZnodeImportTest {
         churn(sourceClient, "/live", new Random(1), 300);
         create(sourceClient, "/live/queue", CreateMode.PERSISTENT);
         for (int i = 0; i < 20; i++) {
-            sourceClient.delete(create(sourceClient, "/live/queue/n-", CreateMode.PERSISTENT_SEQUENTIAL), -1);
+            sourceClient.delete(
+                    create(sourceClient, "/live/queue/n-", CreateMode.PERSISTENT_SEQUENTIAL), -1);
         }
         sourceClient.setACL("/live/queue", readableByAll(), -1);
 
@@ -230,7 +231,8 @@ class ZnodeImportTest {
                                 CreateMode.PERSISTENT_SEQUENTIAL,
                                 next))
                 .isEqualTo("/live/queue/n-0000000020");
-        assertThat(next.getCzxid()).isGreaterThan(sourceClient.exists("/live/queue", false).getPzxid());
+        assertThat(next.getCzxid())
+                .isGreaterThan(sourceClient.exists("/live/queue", false).getPzxid());
 
         CliRunner.Result leftover = run(source.address(), "--path", "/live", "--auth", OWNER);
         assertThat(leftover.exitCode()).isEqualTo(6);
@@ -295,7 +297,9 @@ class ZnodeImportTest {
             assertThat(nodeClient.exists(top + "-ephemeral", false)).isNull();
             nodeClient.delete(top + "/child", -1);
             Conditions.await(
-                    "the container is deleted", DEADLINE, () -> nodeClient.exists(top, false) == null);
+                    "the container is deleted",
+                    DEADLINE,
+                    () -> nodeClient.exists(top, false) == null);
         }
     }
 

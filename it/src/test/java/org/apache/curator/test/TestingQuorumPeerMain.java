@@ -1,9 +1,9 @@
 package org.apache.curator.test;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JoinSettings;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 
@@ -112,7 +112,9 @@ public final class TestingQuorumPeerMain implements ZooKeeperMainFace {
         STARTED.put(port, new Started(home, node, address));
         if (others.size() + 1 == ensemble.size()) {
             Conditions.await(
-                    "a cluster of " + ensemble.size(), TIMEOUT, () -> allVote(node, ensemble.size()));
+                    "a cluster of " + ensemble.size(),
+                    TIMEOUT,
+                    () -> allVote(node, ensemble.size()));
         }
     }
 

@@ -140,7 +140,10 @@ public final class FileBlockStore implements BlockStore {
         for (String name : disk.list(directory)) {
             existing.add(MirroredBlockFile.numberOf(name));
         }
-        file = firstFileNumber > 0 ? Math.max(file + 1, firstFileNumber) : existing.stream().reduce(file, Math::max) + 1;
+        file =
+                firstFileNumber > 0
+                        ? Math.max(file + 1, firstFileNumber)
+                        : existing.stream().reduce(file, Math::max) + 1;
         while (existing.contains(file)) {
             file++;
         }
@@ -152,7 +155,8 @@ public final class FileBlockStore implements BlockStore {
     private MirroredBlockFile mirroredFile(long number) {
         lastUses.put(number, useCounter.incrementAndGet());
         return files.computeIfAbsent(
-                number, n -> new MirroredBlockFile(disk, directory, n, this::closeLeastRecentlyUsed));
+                number,
+                n -> new MirroredBlockFile(disk, directory, n, this::closeLeastRecentlyUsed));
     }
 
     /// Closes the least recently used files after a file was opened. Callable on any thread.

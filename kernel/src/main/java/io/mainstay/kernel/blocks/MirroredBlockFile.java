@@ -229,8 +229,7 @@ final class MirroredBlockFile {
             }
             Disk.File file = file(mirror);
             file.write(
-                    encode(slot, block, ByteBuffer.allocate(SLOT_BYTES)),
-                    (long) slot * SLOT_BYTES);
+                    encode(slot, block, ByteBuffer.allocate(SLOT_BYTES)), (long) slot * SLOT_BYTES);
             file.sync();
             if (logRepair) {
                 LOG.warn(
@@ -264,7 +263,8 @@ final class MirroredBlockFile {
                         "Queue index file {} is missing or truncated; rebuilding it from its mirror",
                         disk.describe(name(mirror)));
                 for (int slot : slots) {
-                    long[] block = readFrom(mirror, slot) == null ? readFrom(1 - mirror, slot) : null;
+                    long[] block =
+                            readFrom(mirror, slot) == null ? readFrom(1 - mirror, slot) : null;
                     if (block != null) {
                         repair(mirror, slot, block, false);
                     }
@@ -276,7 +276,8 @@ final class MirroredBlockFile {
     private boolean isComplete(int mirror, int lastSlot) {
         try {
             return disk.exists(name(mirror))
-                    && withFile(mirror, Disk.File::size) > (long) lastSlot * SLOT_BYTES + HEADER_BYTES;
+                    && withFile(mirror, Disk.File::size)
+                            > (long) lastSlot * SLOT_BYTES + HEADER_BYTES;
         } catch (IOException e) {
             return false;
         }

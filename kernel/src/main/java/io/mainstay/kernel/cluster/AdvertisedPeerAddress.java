@@ -16,7 +16,9 @@ public record AdvertisedPeerAddress(String host, int port) {
     ///
     /// @throws IOException with a user-facing message
     String resolveFor(JoinTarget target) throws IOException {
-        return host.isEmpty() ? withPort(localAddressFor(target.address()), port) : withDefaultPort(host);
+        return host.isEmpty()
+                ? withPort(localAddressFor(target.address()), port)
+                : withDefaultPort(host);
     }
 
     /// Returns `address`, with this node's port appended if it has none.
@@ -45,7 +47,8 @@ public record AdvertisedPeerAddress(String host, int port) {
     private static String localAddressFor(String remote) throws IOException {
         InetSocketAddress remoteSocket = PeerAddressBook.parseAddress(remote);
         try (DatagramSocket socket = new DatagramSocket()) {
-            socket.connect(new InetSocketAddress(remoteSocket.getHostString(), remoteSocket.getPort()));
+            socket.connect(
+                    new InetSocketAddress(remoteSocket.getHostString(), remoteSocket.getPort()));
             return socket.getLocalAddress().getHostAddress();
         } catch (java.io.UncheckedIOException | IllegalArgumentException e) {
             throw new IOException("No route to " + remote + ": " + e.getMessage(), e);

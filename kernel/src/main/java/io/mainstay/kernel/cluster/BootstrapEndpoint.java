@@ -50,14 +50,17 @@ final class BootstrapEndpoint {
             FieldReader in = new FieldReader(request.duplicate());
             if (in.bytes().length == 0) {
                 return in.number() == MembershipCheck.REQUEST_TYPE
-                        ? CompletableFuture.completedFuture(MembershipCheck.encodeResponse(in, machine.members()))
+                        ? CompletableFuture.completedFuture(
+                                MembershipCheck.encodeResponse(in, machine.members()))
                         : onDiscoveryRequest(in.bytes());
             }
         } catch (RuntimeException e) {
             return reject("The request is malformed.");
         }
         JoinHandler handler = joinHandler;
-        return handler == null ? reject("The node is starting: try again.") : handler.onJoinRequest(request);
+        return handler == null
+                ? reject("The node is starting: try again.")
+                : handler.onJoinRequest(request);
     }
 
     private CompletionStage<ByteBuffer> onDiscoveryRequest(byte[] nonce) {

@@ -100,7 +100,8 @@ final class CaRotation {
                 throw new IOException(
                         "A node runs an earlier release that does not support CA rotation: upgrade all nodes first.");
             }
-            awaitAllNodes(response -> true, "does not respond: start it, or remove it from the cluster");
+            awaitAllNodes(
+                    response -> true, "does not respond: start it, or remove it from the cluster");
             byte[] other = members.otherAuthority();
             byte[] next = other == null || isNewer(current, other) ? null : other;
             if (other == null) {
@@ -178,7 +179,8 @@ final class CaRotation {
                 calls.call(node, CallKind.AUTHORITIES, ByteBuffer.allocate(0), RPC_TIMEOUT);
         try {
             return decodeTrusted(
-                    response.toCompletableFuture().get(2 * RPC_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+                    response.toCompletableFuture()
+                            .get(2 * RPC_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
         } catch (ExecutionException | TimeoutException unreachable) {
             return List.of();
         }

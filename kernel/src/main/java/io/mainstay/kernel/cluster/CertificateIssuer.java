@@ -60,11 +60,15 @@ final class CertificateIssuer {
     /// @param uri the subject alternative name
     /// @param displayName the human-readable common name
     static X509Certificate issueNodeCertificate(
-            ClusterCa ca, PublicKey key, String uri, String displayName, Instant now, Instant notAfter)
+            ClusterCa ca,
+            PublicKey key,
+            String uri,
+            String displayName,
+            Instant now,
+            Instant notAfter)
             throws GeneralSecurityException {
         X500Name issuer =
-                X500Name.getInstance(
-                        ca.certificate().getSubjectX500Principal().getEncoded());
+                X500Name.getInstance(ca.certificate().getSubjectX500Principal().getEncoded());
         X509v3CertificateBuilder builder = builder(issuer, name(displayName), key, now, notAfter);
         try {
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false))

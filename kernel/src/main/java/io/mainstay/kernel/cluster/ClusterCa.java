@@ -39,7 +39,8 @@ public record ClusterCa(X509Certificate certificate, PrivateKey key) {
     /// @param cluster the cluster id
     public static ClusterCa create(String cluster, Instant now) throws GeneralSecurityException {
         KeyPair pair = generateKeyPair();
-        return new ClusterCa(CertificateIssuer.issueCaCertificate(cluster, pair, now), pair.getPrivate());
+        return new ClusterCa(
+                CertificateIssuer.issueCaCertificate(cluster, pair, now), pair.getPrivate());
     }
 
     private static KeyPair generateKeyPair() throws GeneralSecurityException {
@@ -49,7 +50,8 @@ public record ClusterCa(X509Certificate certificate, PrivateKey key) {
     }
 
     /// Issues a new private key and certificate for a node.
-    public PeerKeys issueKeys(String cluster, int node, Instant now) throws GeneralSecurityException {
+    public PeerKeys issueKeys(String cluster, int node, Instant now)
+            throws GeneralSecurityException {
         KeyPair pair = generateKeyPair();
         return new PeerKeys(
                 certify(pair.getPublic(), cluster, node, now), pair.getPrivate(), certificate);
@@ -58,7 +60,12 @@ public record ClusterCa(X509Certificate certificate, PrivateKey key) {
     private X509Certificate certify(PublicKey publicKey, String cluster, int node, Instant now)
             throws GeneralSecurityException {
         return CertificateIssuer.issueNodeCertificate(
-                this, publicKey, PeerKeys.nameOf(cluster, node), "node " + node, now, now.plus(NODE_VALIDITY));
+                this,
+                publicKey,
+                PeerKeys.nameOf(cluster, node),
+                "node " + node,
+                now,
+                now.plus(NODE_VALIDITY));
     }
 
     /// Whether a node should renew its keys.

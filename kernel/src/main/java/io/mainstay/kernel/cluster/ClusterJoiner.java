@@ -57,7 +57,9 @@ final class ClusterJoiner {
         }
         ByteBuffer request = new JoinRequest(token.secret(), member).encode();
         try {
-            JoinResponse response = JoinResponse.decode(sendWithRetries(to.address(), token.fingerprint(), request));
+            JoinResponse response =
+                    JoinResponse.decode(
+                            sendWithRetries(to.address(), token.fingerprint(), request));
             response.keys().write(disk);
             new PeerAddressBook(own, response.others()).write(disk);
             return base.joining(
@@ -75,12 +77,15 @@ final class ClusterJoiner {
 
     /// Retries if the connection closes before the response arrives. A busy cluster, or one that is
     /// electing a leader, may be slow.
-    private static ByteBuffer sendWithRetries(String address, byte[] fingerprint, ByteBuffer request)
-            throws IOException {
+    private static ByteBuffer sendWithRetries(
+            String address, byte[] fingerprint, ByteBuffer request) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
                 return JoinClient.call(
-                        PeerAddressBook.parseAddress(address), fingerprint, request.duplicate(), TIMEOUT);
+                        PeerAddressBook.parseAddress(address),
+                        fingerprint,
+                        request.duplicate(),
+                        TIMEOUT);
             } catch (PeerCallException | ConnectException | UnknownHostException notRetriable) {
                 throw notRetriable;
             } catch (IOException e) {

@@ -75,7 +75,11 @@ public final class ClusterManager implements AutoCloseable {
     private final AtomicBoolean rotatingCa = new AtomicBoolean();
 
     private ClusterManager(
-            Platform platform, String name, String release, boolean peersEnabled, PeerAddressBook addressBook) {
+            Platform platform,
+            String name,
+            String release,
+            boolean peersEnabled,
+            PeerAddressBook addressBook) {
         this.peersEnabled = peersEnabled;
         this.platform = platform;
         this.name = name;
@@ -84,7 +88,10 @@ public final class ClusterManager implements AutoCloseable {
         this.link = new TcpPeerLink(platform.threads());
         this.keys = new NodeKeyManager(platform, link, bootstrapEndpoint);
         CaRotation.serve(link.calls(), keys);
-        link.joinCalls().serve(CallKind.CLUSTER, (anonymous, request) -> bootstrapEndpoint.onRequest(request));
+        link.joinCalls()
+                .serve(
+                        CallKind.CLUSTER,
+                        (anonymous, request) -> bootstrapEndpoint.onRequest(request));
     }
 
     /// Loads the cluster state that is stored in the data directory.
@@ -92,10 +99,16 @@ public final class ClusterManager implements AutoCloseable {
     /// @param name the node name that the operator configured
     /// @param release the user-visible version of this program
     /// @param peersEnabled whether other nodes may be invited
-    public static ClusterManager open(Platform platform, String name, String release, boolean peersEnabled)
+    public static ClusterManager open(
+            Platform platform, String name, String release, boolean peersEnabled)
             throws IOException {
         ClusterManager cluster =
-                new ClusterManager(platform, name, release, peersEnabled, PeerAddressBook.read(platform.disk()));
+                new ClusterManager(
+                        platform,
+                        name,
+                        release,
+                        peersEnabled,
+                        PeerAddressBook.read(platform.disk()));
         cluster.keys.load();
         return cluster;
     }
@@ -146,7 +159,8 @@ public final class ClusterManager implements AutoCloseable {
         updateOwnAddress(
                 seeds == null
                         ? own
-                        : new AdvertisedPeerAddress(seeds.own(), PeerAddressBook.parseAddress(seeds.own()).getPort()));
+                        : new AdvertisedPeerAddress(
+                                seeds.own(), PeerAddressBook.parseAddress(seeds.own()).getPort()));
         return base;
     }
 
@@ -179,9 +193,10 @@ public final class ClusterManager implements AutoCloseable {
         }
     }
 
-    private RaftGroupsConfig join(JoinTarget to, String own, RaftGroupsConfig base, boolean replicas)
-            throws IOException {
-        RaftGroupsConfig joined = ClusterJoiner.join(platform, to, name, own, release, base, replicas);
+    private RaftGroupsConfig join(
+            JoinTarget to, String own, RaftGroupsConfig base, boolean replicas) throws IOException {
+        RaftGroupsConfig joined =
+                ClusterJoiner.join(platform, to, name, own, release, base, replicas);
         addressBook = PeerAddressBook.read(platform.disk());
         keys.load();
         Check.that(keys.hasKeys(), "no keys after joining");
@@ -270,8 +285,14 @@ public final class ClusterManager implements AutoCloseable {
             keys.ensureTemporaryKeys();
             listen(addressBook.own());
         }
-        MembershipCheck membershipCheck = new MembershipCheck(platform.disk(), link, keys, machine, opened, removed);
-        ticker = platform.threads().every("mainstay-cluster", TICK_INTERVAL, () -> tick(opened, membershipCheck));
+        MembershipCheck membershipCheck =
+                new MembershipCheck(platform.disk(), link, keys, machine, opened, removed);
+        ticker =
+                platform.threads()
+                        .every(
+                                "mainstay-cluster",
+                                TICK_INTERVAL,
+                                () -> tick(opened, membershipCheck));
     }
 
     private void tick(RaftGroups opened, MembershipCheck membershipCheck) {
@@ -343,7 +364,8 @@ public final class ClusterManager implements AutoCloseable {
                 .whenComplete(
                         (result, failure) -> {
                             if (failure == null) {
-                                bootstrapEndpoint.setState(SeedStatus.State.MEMBER, opened.clusterId());
+                                bootstrapEndpoint.setState(
+                                        SeedStatus.State.MEMBER, opened.clusterId());
                             } else {
                                 LOG.debug("Cannot accept joins yet", failure);
                                 seedJoinsEnabled.set(false);
@@ -371,7 +393,9 @@ public final class ClusterManager implements AutoCloseable {
                                         name,
                                         opened.directoryId(),
                                         own,
-                                        known == null ? clients : known.clientsAfterRestart(clients),
+                                        known == null
+                                                ? clients
+                                                : known.clientsAfterRestart(clients),
                                         zone,
                                         release,
                                         io.mainstay.kernel.group.FormatLevel.NEWEST)));
@@ -442,7 +466,8 @@ public final class ClusterManager implements AutoCloseable {
     }
 
     private CompletableFuture<ClusterMember> invite(byte[] secret, long expiryMs) {
-        return requireSuccess(commands().submit(new MemberCommand.Invite(JoinToken.hash(secret), expiryMs)));
+        return requireSuccess(
+                commands().submit(new MemberCommand.Invite(JoinToken.hash(secret), expiryMs)));
     }
 
     /// Returns this node's address. It changes to `own` only while there are no peers, which would
@@ -498,7 +523,8 @@ public final class ClusterManager implements AutoCloseable {
     }
 
     /// Turns a rejection into a failed future that carries its reason.
-    private static CompletableFuture<ClusterMember> requireSuccess(CompletableFuture<MemberOutcome> outcome) {
+    private static CompletableFuture<ClusterMember> requireSuccess(
+            CompletableFuture<MemberOutcome> outcome) {
         return outcome.thenCompose(
                 result ->
                         switch (result) {
@@ -540,11 +566,13 @@ public final class ClusterManager implements AutoCloseable {
 
     /// Sets whether a node should host data replicas. A node keeps its replicas until other nodes
     /// have taken them over.
-    public CompletableFuture<ClusterMember> setReplicaPreference(int node, ClusterMember.ReplicaPreference preference) {
+    public CompletableFuture<ClusterMember> setReplicaPreference(
+            int node, ClusterMember.ReplicaPreference preference) {
         return updateMember(node, member -> member.with(preference));
     }
 
-    private CompletableFuture<ClusterMember> updateMember(int node, UnaryOperator<ClusterMember> to) {
+    private CompletableFuture<ClusterMember> updateMember(
+            int node, UnaryOperator<ClusterMember> to) {
         ClusterMember member = members().byNode().get(node);
         return member == null
                 ? CompletableFuture.failedFuture(new IOException("There is no node " + node + "."))

@@ -79,7 +79,11 @@ public record ClusterMember(
     }
 
     ClusterMember with(ReplicaPreference preference) {
-        return with(REPLICAS_KEY, preference == ReplicaPreference.AS_USUAL ? null : preference.name().toLowerCase(Locale.ROOT));
+        return with(
+                REPLICAS_KEY,
+                preference == ReplicaPreference.AS_USUAL
+                        ? null
+                        : preference.name().toLowerCase(Locale.ROOT));
     }
 
     /// Whether the node should lead nothing, because it will be stopped or replaced.
@@ -98,7 +102,8 @@ public record ClusterMember(
     public int requiredRemainingNodes() {
         String stored = clients.getOrDefault(DRAINED_KEY, "");
         return isLeaving()
-                ? Integer.parseInt(stored.substring(LEAVING_PREFIX.length()).replace(LOSING_SUFFIX, ""))
+                ? Integer.parseInt(
+                        stored.substring(LEAVING_PREFIX.length()).replace(LOSING_SUFFIX, ""))
                 : 0;
     }
 
@@ -134,7 +139,9 @@ public record ClusterMember(
 
     /// @param others see [#requiredRemainingNodes]; 0 cancels the replacement
     public ClusterMember withLeaving(int others, boolean losingData) {
-        return with(DRAINED_KEY, others == 0 ? null : LEAVING_PREFIX + others + (losingData ? LOSING_SUFFIX : ""));
+        return with(
+                DRAINED_KEY,
+                others == 0 ? null : LEAVING_PREFIX + others + (losingData ? LOSING_SUFFIX : ""));
     }
 
     ClusterMember withPreferredLeaderGroups(Set<Integer> groups) {

@@ -86,7 +86,9 @@ public final class ImpairmentFailover {
             return DiskQuorum.MAJORITY_IS_LOW;
         }
         long others =
-                withSpace.stream().filter(voter -> voter != self && isResponsive.test(voter)).count();
+                withSpace.stream()
+                        .filter(voter -> voter != self && isResponsive.test(voter))
+                        .count();
         return others >= majority ? DiskQuorum.OTHERS_HAVE_SPACE : DiskQuorum.OWN_DISK_DECIDES;
     }
 

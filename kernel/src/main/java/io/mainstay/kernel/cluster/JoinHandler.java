@@ -63,7 +63,8 @@ final class JoinHandler {
         try {
             join = JoinRequest.decode(request);
         } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(new IOException("The join request is malformed."));
+            return CompletableFuture.failedFuture(
+                    new IOException("The join request is malformed."));
         }
         byte[] token = join.token();
         ClusterMember member = join.member();
@@ -74,7 +75,8 @@ final class JoinHandler {
                 .thenComposeAsync(
                         outcome ->
                                 switch (outcome) {
-                                    case MemberOutcome.Done(ClusterMember joined) -> buildResponse(joined);
+                                    case MemberOutcome.Done(ClusterMember joined) ->
+                                            buildResponse(joined);
                                     case MemberOutcome.Rejected(String reason) ->
                                             CompletableFuture.failedFuture(new IOException(reason));
                                 },
@@ -95,7 +97,8 @@ final class JoinHandler {
                 .thenCompose(
                         joined ->
                                 joined instanceof MemberOutcome.Done(ClusterMember newMember)
-                                        ? removeMembersAtSameAddress(newMember).thenApply(ignored -> joined)
+                                        ? removeMembersAtSameAddress(newMember)
+                                                .thenApply(ignored -> joined)
                                         : CompletableFuture.completedFuture(joined));
     }
 

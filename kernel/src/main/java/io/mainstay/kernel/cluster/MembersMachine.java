@@ -3,13 +3,13 @@ package io.mainstay.kernel.cluster;
 import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.kernel.cluster.MemberCommand.RotateCa;
+import io.mainstay.kernel.cluster.ClusterMembers.Invitation;
 import io.mainstay.kernel.cluster.MemberCommand.InitCa;
 import io.mainstay.kernel.cluster.MemberCommand.Invite;
 import io.mainstay.kernel.cluster.MemberCommand.Join;
 import io.mainstay.kernel.cluster.MemberCommand.Leave;
+import io.mainstay.kernel.cluster.MemberCommand.RotateCa;
 import io.mainstay.kernel.cluster.MemberCommand.Started;
-import io.mainstay.kernel.cluster.ClusterMembers.Invitation;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
 
@@ -27,7 +27,8 @@ public final class MembersMachine implements StateMachine<MemberCommand, MemberO
     static final int MAX_INVITATIONS = 100;
 
     private static final int SNAPSHOT_VERSION = 1;
-    private static final ClusterMember NO_MEMBER = new ClusterMember(0, "", "", "", new TreeMap<>(), "", "", 0);
+    private static final ClusterMember NO_MEMBER =
+            new ClusterMember(0, "", "", "", new TreeMap<>(), "", "", 0);
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private ClusterMembers state = ClusterMembers.NONE;

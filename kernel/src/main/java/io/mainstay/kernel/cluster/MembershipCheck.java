@@ -80,7 +80,9 @@ final class MembershipCheck {
         if (link.isConnected(node)) {
             return RemovalProbeSchedule.LinkState.CONNECTED;
         }
-        return link.isRejectedBy(node) ? RemovalProbeSchedule.LinkState.REJECTED : RemovalProbeSchedule.LinkState.UNREACHABLE;
+        return link.isRejectedBy(node)
+                ? RemovalProbeSchedule.LinkState.REJECTED
+                : RemovalProbeSchedule.LinkState.UNREACHABLE;
     }
 
     /// The type of the removal probe. It follows an empty token, which distinguishes the probe from
@@ -89,7 +91,11 @@ final class MembershipCheck {
 
     /// Encodes the request that checks whether a data directory was removed from the cluster.
     static ByteBuffer encodeRequest(String directoryId) {
-        return new FieldWriter(64).bytes(new byte[0]).number(REQUEST_TYPE).text(directoryId).finish();
+        return new FieldWriter(64)
+                .bytes(new byte[0])
+                .number(REQUEST_TYPE)
+                .text(directoryId)
+                .finish();
     }
 
     /// @param request positioned after the request type
@@ -103,7 +109,11 @@ final class MembershipCheck {
         ByteBuffer request = encodeRequest(groups.directoryId());
         try {
             ByteBuffer response =
-                    JoinClient.call(PeerAddressBook.parseAddress(address), keys.caFingerprint(), request, timeout);
+                    JoinClient.call(
+                            PeerAddressBook.parseAddress(address),
+                            keys.caFingerprint(),
+                            request,
+                            timeout);
             return new FieldReader(response).flag();
         } catch (IOException | RuntimeException unreachable) {
             return false;

@@ -3,8 +3,8 @@ package io.mainstay.kernel.cluster;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.Proposal;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +18,8 @@ public final class MetaBootstrap {
     /// Raises the format level at which all nodes write.
     ///
     /// @param release the user-visible version of this program
-    public static CompletableFuture<ProposalOutcome> raiseFormatLevel(RaftGroup meta, int level, String release) {
+    public static CompletableFuture<ProposalOutcome> raiseFormatLevel(
+            RaftGroup meta, int level, String release) {
         CompletableFuture<ProposalOutcome> done = new CompletableFuture<>();
         Proposal proposal = new Proposal(Durability.QUORUM_FSYNC, done::complete);
         proposal.add(

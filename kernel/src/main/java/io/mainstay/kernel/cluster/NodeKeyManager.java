@@ -156,12 +156,15 @@ final class NodeKeyManager {
 
     /// @param encodedCa the cluster CA
     /// @param encodedOtherCa a second trusted CA, or null
-    private void syncWithCa(byte[] encodedCa, byte @Nullable [] encodedOtherCa, boolean due, RaftGroups groups)
+    private void syncWithCa(
+            byte[] encodedCa, byte @Nullable [] encodedOtherCa, boolean due, RaftGroups groups)
             throws GeneralSecurityException, IOException {
         PeerKeys current = keys;
         ClusterCa ca = ClusterCa.decode(encodedCa);
         List<X509Certificate> others =
-                encodedOtherCa == null ? List.of() : List.of(ClusterCa.decode(encodedOtherCa).certificate());
+                encodedOtherCa == null
+                        ? List.of()
+                        : List.of(ClusterCa.decode(encodedOtherCa).certificate());
         if (current == null || due || !current.authority().equals(ca.certificate())) {
             storeAndActivate(issueKeys(ca, groups).withOtherCas(others));
         } else if (!current.others().equals(others)) {

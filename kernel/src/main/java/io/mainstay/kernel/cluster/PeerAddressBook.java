@@ -38,7 +38,11 @@ record PeerAddressBook(String own, Map<Integer, String> others, Map<Integer, Str
     String describe(IntPredicate filter) {
         return others.entrySet().stream()
                 .filter(other -> filter.test(other.getKey()))
-                .map(other -> NodeDisplayNames.display(names, other.getKey()) + " at " + other.getValue())
+                .map(
+                        other ->
+                                NodeDisplayNames.display(names, other.getKey())
+                                        + " at "
+                                        + other.getValue())
                 .collect(Collectors.joining(", "));
     }
 
@@ -71,7 +75,8 @@ record PeerAddressBook(String own, Map<Integer, String> others, Map<Integer, Str
                 try {
                     others.put(Integer.parseInt(line.substring(0, equals)), address);
                 } catch (NumberFormatException e) {
-                    throw new IOException(disk.describe(FILE) + " has an invalid line \"" + line + "\"", e);
+                    throw new IOException(
+                            disk.describe(FILE) + " has an invalid line \"" + line + "\"", e);
                 }
             }
         }

@@ -85,14 +85,16 @@ public final class PlacementMachine implements StateMachine<PlacementCommand, Pl
     }
 
     private ByteBuffer encodeState() {
-        ByteBuffer out = ByteBuffer.allocate(1 + Placement.MAX_BYTES).put((byte) (bootstrapped ? 1 : 0));
+        ByteBuffer out =
+                ByteBuffer.allocate(1 + Placement.MAX_BYTES).put((byte) (bootstrapped ? 1 : 0));
         state.write(out);
         return out.flip();
     }
 
     @Override
     public void restore(int version, ByteBuffer section) {
-        Check.that(version == SNAPSHOT_VERSION, "unsupported placement snapshot version %d", version);
+        Check.that(
+                version == SNAPSHOT_VERSION, "unsupported placement snapshot version %d", version);
         bootstrapped = section.get() != 0;
         state = Placement.read(section);
     }

@@ -71,7 +71,8 @@ final class SeedDiscovery {
                 return false;
             }
             if (allNew) {
-                waitReasons.add(nodes.addresses().getFirst() + " has not bootstrapped the cluster yet");
+                waitReasons.add(
+                        nodes.addresses().getFirst() + " has not bootstrapped the cluster yet");
             }
             backOff(waitReasons);
         }
@@ -81,9 +82,13 @@ final class SeedDiscovery {
         byte[] nonce = Secrets.bytes(SeedStatus.NONCE_BYTES);
         try {
             JoinClient.UnverifiedResponse reply =
-                    JoinClient.callUnverified(PeerAddressBook.parseAddress(other), SeedStatus.encodeRequest(nonce), TIMEOUT);
+                    JoinClient.callUnverified(
+                            PeerAddressBook.parseAddress(other),
+                            SeedStatus.encodeRequest(nonce),
+                            TIMEOUT);
             SeedStatus status =
-                    SeedStatus.decodeResponse(reply.response(), nodes.secret(), nonce, reply.fingerprint());
+                    SeedStatus.decodeResponse(
+                            reply.response(), nodes.secret(), nonce, reply.fingerprint());
             if (status.state() == SeedStatus.State.NEW
                     && !status.nodes().equals(nodes.addresses())) {
                 waitReasons.add(

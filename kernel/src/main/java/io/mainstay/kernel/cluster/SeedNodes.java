@@ -25,13 +25,17 @@ public record SeedNodes(List<String> addresses, String own, SharedSecret secret)
     /// @param defaultPort the port of a node that is listed without one
     /// @throws IOException with a user-facing message
     public static @Nullable SeedNodes of(
-            List<String> nodes, String secret, AdvertisedPeerAddress own, int defaultPort) throws IOException {
+            List<String> nodes, String secret, AdvertisedPeerAddress own, int defaultPort)
+            throws IOException {
         if (nodes.isEmpty()) {
             return null;
         }
         TreeSet<String> all = new TreeSet<>();
         for (String node : nodes) {
-            all.add(new AdvertisedPeerAddress("", defaultPort).withDefaultPort(node).toLowerCase(Locale.ROOT));
+            all.add(
+                    new AdvertisedPeerAddress("", defaultPort)
+                            .withDefaultPort(node)
+                            .toLowerCase(Locale.ROOT));
         }
         SharedSecret shared = SharedSecret.of(secret);
         String self =

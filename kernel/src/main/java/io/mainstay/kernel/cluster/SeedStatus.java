@@ -71,7 +71,8 @@ record SeedStatus(State state, String cluster, List<String> nodes) {
 
     /// @param fingerprint identifies the CA that the remote side presented
     /// @throws IOException with a user-facing message if the remote side has a different secret
-    static SeedStatus decodeResponse(ByteBuffer response, SharedSecret secret, byte[] nonce, byte[] fingerprint)
+    static SeedStatus decodeResponse(
+            ByteBuffer response, SharedSecret secret, byte[] nonce, byte[] fingerprint)
             throws IOException {
         FieldReader in = new FieldReader(response);
         byte[] proof = in.bytes();

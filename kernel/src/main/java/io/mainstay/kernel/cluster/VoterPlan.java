@@ -39,7 +39,9 @@ public final class VoterPlan {
         return members.stream()
                 .map(
                         member ->
-                                member.replicaPreference() == ClusterMember.ReplicaPreference.ELSEWHERE && !member.isLeaving()
+                                member.replicaPreference()
+                                                        == ClusterMember.ReplicaPreference.ELSEWHERE
+                                                && !member.isLeaving()
                                         ? member.withLeaving(REPLICAS, false)
                                         : member)
                 .toList();
@@ -52,7 +54,9 @@ public final class VoterPlan {
                 .filter(member -> !member.isLeaving())
                 .sorted(
                         Comparator.comparing(
-                                        (ClusterMember member) -> member.replicaPreference() != ClusterMember.ReplicaPreference.WANTED)
+                                        (ClusterMember member) ->
+                                                member.replicaPreference()
+                                                        != ClusterMember.ReplicaPreference.WANTED)
                                 .thenComparing(ClusterMember::node))
                 .map(ClusterMember::node)
                 .toList();
@@ -71,7 +75,10 @@ public final class VoterPlan {
 
     /// Returns the next change for a group with at most `maxVoters` voters.
     static @Nullable Change nextChange(
-            Collection<ClusterMember> members, Set<Integer> reachable, List<Integer> voters, int maxVoters) {
+            Collection<ClusterMember> members,
+            Set<Integer> reachable,
+            List<Integer> voters,
+            int maxVoters) {
         List<Integer> ids = members.stream().map(ClusterMember::node).sorted().toList();
         for (int voter : voters) {
             if (!ids.contains(voter) && voters.size() > 1) {
@@ -79,7 +86,10 @@ public final class VoterPlan {
             }
         }
         List<Integer> remaining = remainingNodes(members);
-        int targetVoters = Math.min(maxVoters, voterCount(enoughNodesRemain(members) ? remaining.size() : ids.size()));
+        int targetVoters =
+                Math.min(
+                        maxVoters,
+                        voterCount(enoughNodesRemain(members) ? remaining.size() : ids.size()));
         Zones zones = new Zones(members, voters);
         List<Integer> candidates =
                 remaining.stream()
@@ -88,12 +98,15 @@ public final class VoterPlan {
                         .toList();
         List<Integer> leaving = voters.stream().filter(id -> !remaining.contains(id)).toList();
         if (!leaving.isEmpty()) {
-            return nextReplacementStep(leaving, candidates, voters.size() - leaving.size(), targetVoters);
+            return nextReplacementStep(
+                    leaving, candidates, voters.size() - leaving.size(), targetVoters);
         }
         if (voters.size() > targetVoters) {
             return new Change(zones.voterInMostCrowdedZone(voters), false);
         }
-        if (voters.size() == targetVoters && !candidates.isEmpty() && zones.improvesSpread(candidates.getFirst())) {
+        if (voters.size() == targetVoters
+                && !candidates.isEmpty()
+                && zones.improvesSpread(candidates.getFirst())) {
             return new Change(candidates.getFirst(), true);
         }
         // Add voters only in pairs, one right after the other: two voters are worse than one.
@@ -107,10 +120,13 @@ public final class VoterPlan {
 
         Zones(Collection<ClusterMember> members, List<Integer> voters) {
             this(
-                    members.stream().collect(Collectors.toMap(ClusterMember::node, ClusterMember::zone)),
+                    members.stream()
+                            .collect(Collectors.toMap(ClusterMember::node, ClusterMember::zone)),
                     members.stream()
                             .filter(member -> voters.contains(member.node()))
-                            .collect(Collectors.groupingBy(ClusterMember::zone, Collectors.counting())));
+                            .collect(
+                                    Collectors.groupingBy(
+                                            ClusterMember::zone, Collectors.counting())));
         }
 
         /// Returns the number of voters in this node's zone.
@@ -156,7 +172,8 @@ public final class VoterPlan {
     /// Whether enough nodes remain for the leaving nodes to be removed.
     public static boolean enoughNodesRemain(Collection<ClusterMember> members) {
         int remainingCount = remainingNodes(members).size();
-        return members.stream().allMatch(member -> member.requiredRemainingNodes() <= remainingCount);
+        return members.stream()
+                .allMatch(member -> member.requiredRemainingNodes() <= remainingCount);
     }
 
     /// Returns how many nodes must remain when one of `nodes` is replaced, so that the cluster
@@ -181,11 +198,14 @@ public final class VoterPlan {
     /// @param index the group's round-robin index, from 0
     /// @param voters the group's voters
     /// @param eligible the voters that may lead; at least one
-    static int preferredLeader(int index, Collection<Integer> voters, Collection<Integer> eligible) {
+    static int preferredLeader(
+            int index, Collection<Integer> voters, Collection<Integer> eligible) {
         List<Integer> all = voters.stream().sorted().toList();
         int first = all.get(index % all.size());
         List<Integer> candidates = eligible.stream().sorted().toList();
-        return candidates.contains(first) ? first : candidates.get(index / all.size() % candidates.size());
+        return candidates.contains(first)
+                ? first
+                : candidates.get(index / all.size() % candidates.size());
     }
 
     /// Returns the leader that the operator assigned to the group if it is eligible, else the
@@ -199,7 +219,10 @@ public final class VoterPlan {
             Collection<Integer> voters,
             Collection<Integer> eligible) {
         return members.stream()
-                .filter(member -> member.preferredLeaderGroups().contains(group) && eligible.contains(member.node()))
+                .filter(
+                        member ->
+                                member.preferredLeaderGroups().contains(group)
+                                        && eligible.contains(member.node()))
                 .map(ClusterMember::node)
                 .findFirst()
                 .orElseGet(() -> preferredLeader(index, voters, eligible));

@@ -114,8 +114,11 @@ final class VoterReconciler {
                                     status.voters(),
                                     VoterPlan.REPLICAS)
                             : VoterPlan.nextChange(groupMembers, reachable, status.voters());
-            boolean removesSelf = change != null && !change.add() && change.node() == groups.nodeId();
-            if (removesSelf && !transferred && rebalanceLeader(kind, status, stable, groupMembers)) {
+            boolean removesSelf =
+                    change != null && !change.add() && change.node() == groups.nodeId();
+            if (removesSelf
+                    && !transferred
+                    && rebalanceLeader(kind, status, stable, groupMembers)) {
                 // The next leader removes this node from the voters.
                 transferred = true;
             } else if (change != null) {
@@ -172,7 +175,9 @@ final class VoterReconciler {
                                 LOG.info(
                                         "{} {} raft group {}",
                                         link.displayName(change.node()),
-                                        change.add() ? "is now a voter in" : "is no longer a voter in",
+                                        change.add()
+                                                ? "is now a voter in"
+                                                : "is no longer a voter in",
                                         group.name());
                             } else {
                                 LOG.debug(
@@ -192,21 +197,30 @@ final class VoterReconciler {
     /// Transfers the leadership to the preferred leader if necessary. Returns true if it started a
     /// transfer.
     private boolean rebalanceLeader(
-            GroupKind kind, GroupStatus group, Set<Integer> stable, Collection<ClusterMember> members) {
+            GroupKind kind,
+            GroupStatus group,
+            Set<Integer> stable,
+            Collection<ClusterMember> members) {
         List<Integer> mayLead = VoterPlan.eligibleLeaders(members, leastImpaired(group.voters()));
         Set<Integer> ready = kind == GroupKind.DATA ? caughtUpNodes(group.id(), stable) : stable;
         if (!ready.containsAll(mayLead)) {
             // Wait while a node is down or has only just returned.
             return false;
         }
-        boolean assigned = members.stream().anyMatch(each -> each.preferredLeaderGroups().contains(group.id()));
+        boolean assigned =
+                members.stream()
+                        .anyMatch(each -> each.preferredLeaderGroups().contains(group.id()));
         if (groups.timeoutFactor() > 1 && mayLead.contains(groups.nodeId()) && !assigned) {
             // An overloaded node's elections take seconds: an even spread is not worth that.
             return false;
         }
         int preferred =
                 VoterPlan.preferredLeader(
-                        group.id(), roundRobinIndex(kind, group.id()), members, group.voters(), mayLead);
+                        group.id(),
+                        roundRobinIndex(kind, group.id()),
+                        members,
+                        group.voters(),
+                        mayLead);
         if (preferred == groups.nodeId()) {
             transferred.remove(group.id());
             return false;
@@ -218,7 +232,10 @@ final class VoterReconciler {
         }
         long wait = TRANSFER_BACKOFF_NANOS << Math.min(before.count, MAX_DOUBLINGS);
         transferred.put(group.id(), new TransferBackoff(before.count + 1, now + wait));
-        LOG.info("Transferring the leadership of raft group {} to {}", group.name(), link.displayName(preferred));
+        LOG.info(
+                "Transferring the leadership of raft group {} to {}",
+                group.name(),
+                link.displayName(preferred));
         groups.resign(group.id(), preferred);
         return true;
     }

@@ -10,7 +10,6 @@ import io.mainstay.kernel.group.log.BatchRef;
 import io.mainstay.kernel.group.log.GroupStorage;
 import io.mainstay.kernel.group.log.LogEntryCodec;
 import io.mainstay.kernel.group.snapshot.SnapshotStore;
-
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Disk;
 
@@ -76,7 +75,11 @@ public final class DirectoryUpgrade {
 
     /// Runs the upgrade. The journal must have been replayed into `storage`. The directory has the
     /// new format on return.
-    public void run(Map<Integer, GroupStorage> storage, InitialVoters initialVoters, StateMigration migration) throws IOException {
+    public void run(
+            Map<Integer, GroupStorage> storage,
+            InitialVoters initialVoters,
+            StateMigration migration)
+            throws IOException {
         LOG.info(
                 "Upgrading the data directory of an earlier release to format {}",
                 NodeIdentity.FORMAT);
@@ -105,7 +108,8 @@ public final class DirectoryUpgrade {
 
     /// Restores the group's snapshot into `machines`, applies its log, and returns the timestamp of
     /// the last entry. The whole log of a sole voter counts as committed.
-    private long replayInto(GroupStorage old, List<StateMachine<?, ?>> machines) throws IOException {
+    private long replayInto(GroupStorage old, List<StateMachine<?, ?>> machines)
+            throws IOException {
         if (machines.isEmpty() || old.snapshots().latest().isEmpty()) {
             return 0;
         }

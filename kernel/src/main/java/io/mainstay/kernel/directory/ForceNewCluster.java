@@ -1,5 +1,6 @@
 package io.mainstay.kernel.directory;
 
+import io.mainstay.common.Check;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.engine.GroupWiring;
 import io.mainstay.kernel.group.engine.InitialVoters;
@@ -9,8 +10,6 @@ import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.log.LogEntryCodec;
 import io.mainstay.kernel.group.log.ReplayDispatcher;
 import io.mainstay.kernel.group.transport.PeerLink;
-
-import io.mainstay.common.Check;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Platform;
 
@@ -77,7 +76,8 @@ public final class ForceNewCluster {
     public record GroupSummary(String group, long end, long timeMs) {}
 
     /// @param journal the freshly opened journal of a stopped node
-    public static List<GroupSummary> inspect(Platform platform, Journal journal) throws IOException {
+    public static List<GroupSummary> inspect(Platform platform, Journal journal)
+            throws IOException {
         ForceNewCluster directory = new ForceNewCluster(platform, journal);
         List<GroupSummary> all = new ArrayList<>();
         for (GroupStorage group : directory.storageByGroup.values()) {
@@ -99,7 +99,10 @@ public final class ForceNewCluster {
         NodeIdentity newIdentity = directory.identity.withNewClusterId(platform, dataGroups);
         newIdentity.write(platform.disk());
         InitialVoters soleVoter = InitialVoters.soleVoter(newIdentity);
-        directory.storageByGroup.values().forEach(group -> directory.makeSoleVoter(group, soleVoter));
+        directory
+                .storageByGroup
+                .values()
+                .forEach(group -> directory.makeSoleVoter(group, soleVoter));
         journal.flush();
         journal.sync();
     }
@@ -133,7 +136,9 @@ public final class ForceNewCluster {
                 long timeMs = 0;
                 for (RecordBatch batch : ref.records(journal).batches()) {
                     for (Record record : batch) {
-                        timeMs = LogEntryCodec.timeMs(Check.present(record.value(), "a log entry is empty"));
+                        timeMs =
+                                LogEntryCodec.timeMs(
+                                        Check.present(record.value(), "a log entry is empty"));
                     }
                 }
                 return timeMs;

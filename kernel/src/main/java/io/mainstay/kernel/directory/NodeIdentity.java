@@ -3,7 +3,6 @@ package io.mainstay.kernel.directory;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroupsConfig;
-
 import io.mainstay.platform.Disk;
 import io.mainstay.platform.Platform;
 
@@ -100,7 +99,9 @@ public record NodeIdentity(
                             joins != null ? joins.dataGroups() : config.dataGroups(),
                             config.serviceGroups(),
                             joins != null ? joins.cluster() : randomUuid(platform).toString(),
-                            joins != null ? Uuid.fromString(joins.directory()) : randomUuid(platform),
+                            joins != null
+                                    ? Uuid.fromString(joins.directory())
+                                    : randomUuid(platform),
                             joins != null);
             created.write(disk);
             return created;
@@ -129,7 +130,8 @@ public record NodeIdentity(
         return actual;
     }
 
-    private static void requireSameGroupCount(Disk disk, int actual, int configured) throws IOException {
+    private static void requireSameGroupCount(Disk disk, int actual, int configured)
+            throws IOException {
         if (actual != configured) {
             throw new IOException(
                     "groups.data is "

@@ -1,8 +1,8 @@
 package io.mainstay.kernel.domain;
 
-import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
+import io.mainstay.common.setting.SettingViolation;
 
 import java.util.List;
 

@@ -1,9 +1,8 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.common.Check;
 import io.mainstay.kernel.group.proposal.LargePayload;
 import io.mainstay.kernel.group.proposal.PendingBytesLimiter;
-
-import io.mainstay.common.Check;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -121,7 +120,10 @@ public final class CommandBatcher<R> {
     /// @param maxPendingBytes max bytes of queued and in-flight commands; further commands are
     ///     rejected
     public CommandBatcher(
-            RaftGroup group, MachineId machine, long maxPendingBytes, FailureReplyFactory<R> failures) {
+            RaftGroup group,
+            MachineId machine,
+            long maxPendingBytes,
+            FailureReplyFactory<R> failures) {
         this.group = group;
         this.machine = machine;
         this.failures = failures;
@@ -205,7 +207,8 @@ public final class CommandBatcher<R> {
     /// Like [#submitWithPayload], under the conditions of [#propose]. Meant for background work
     /// that writes one payload at a time: it is never rejected for lack of memory, so clients
     /// cannot starve it.
-    public void proposeWithPayload(int level, ByteBuffer head, ByteBuffer payload, Consumer<R> done) {
+    public void proposeWithPayload(
+            int level, ByteBuffer head, ByteBuffer payload, Consumer<R> done) {
         addLarge(level, head, true, payload.remaining(), () -> payload, Mode.PROPOSE, null, done);
     }
 
@@ -218,7 +221,10 @@ public final class CommandBatcher<R> {
             Mode mode,
             @Nullable Chain chain,
             Consumer<R> done) {
-        Check.that(bytes <= LargeCommands.MAX_BYTES, "a command of %d bytes exceeds the limit for large commands", bytes);
+        Check.that(
+                bytes <= LargeCommands.MAX_BYTES,
+                "a command of %d bytes exceeds the limit for large commands",
+                bytes);
         if (isStored && mode == Mode.PROPOSE) {
             large.reserveAnyway(bytes);
         } else if (!large.reserve(bytes)) {
@@ -228,7 +234,11 @@ public final class CommandBatcher<R> {
         Batch<R> batch;
         try {
             LargePayload largePayload = new LargePayload(payload.get().slice(), isStored);
-            Check.that(largePayload.length() == bytes, "the payload has %d bytes, but %d were declared", largePayload.length(), bytes);
+            Check.that(
+                    largePayload.length() == bytes,
+                    "the payload has %d bytes, but %d were declared",
+                    largePayload.length(),
+                    bytes);
             batch =
                     new Batch<>(
                             mode,
@@ -257,7 +267,8 @@ public final class CommandBatcher<R> {
         drain();
     }
 
-    private void reject(ProposalOutcome.Rejected rejection, @Nullable Chain chain, Consumer<R> done) {
+    private void reject(
+            ProposalOutcome.Rejected rejection, @Nullable Chain chain, Consumer<R> done) {
         if (chain != null) {
             chain.broken = true;
         }

@@ -1,8 +1,7 @@
 package io.mainstay.kernel.group;
 
-import io.mainstay.kernel.group.log.LogEntryCodec;
-
 import io.mainstay.kernel.group.PayloadStore.Chunk;
+import io.mainstay.kernel.group.log.LogEntryCodec;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,9 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.common.Check;
 import io.mainstay.kernel.group.log.LogEntryCodec;
 import io.mainstay.kernel.group.proposal.LargePayload;
 import io.mainstay.kernel.group.transport.RaftFrame;
-
-import io.mainstay.common.Check;
 
 import org.jspecify.annotations.Nullable;
 
@@ -72,7 +71,10 @@ public final class Proposal {
     ///
     /// @param buffer at most [#MAX_BUFFER_BYTES]; its content is overwritten
     public Proposal(Durability durability, Completion completion, ByteBuffer buffer) {
-        Check.that(buffer.capacity() <= MAX_BUFFER_BYTES, "a proposal buffer of %d bytes exceeds the limit", buffer.capacity());
+        Check.that(
+                buffer.capacity() <= MAX_BUFFER_BYTES,
+                "a proposal buffer of %d bytes exceeds the limit",
+                buffer.capacity());
         this.durability = durability;
         this.completion = completion;
         this.commands = buffer.clear().position(LogEntryCodec.HEADER_BYTES);
@@ -129,7 +131,10 @@ public final class Proposal {
     public int add(MachineId machine, int version, ByteBuffer command) {
         int bytes = command.remaining();
         Check.that(fits(bytes), "a proposal of %d bytes has no room for %d more", bytes(), bytes);
-        Check.that(version >= 0 && version <= 255, "command version %d is not between 0 and 255", version);
+        Check.that(
+                version >= 0 && version <= 255,
+                "command version %d is not between 0 and 255",
+                version);
         level = Math.max(level, Math.max(version, machine.since()));
         reserve(COMMAND_HEADER_BYTES + bytes);
         commands.putInt(bytes)
@@ -143,7 +148,10 @@ public final class Proposal {
     /// before calling any other method.
     public ByteBuffer addInPlace(MachineId machine, int version, int bytes) {
         Check.that(fits(bytes), "a proposal of %d bytes has no room for %d more", bytes(), bytes);
-        Check.that(version >= 0 && version <= 255, "command version %d is not between 0 and 255", version);
+        Check.that(
+                version >= 0 && version <= 255,
+                "command version %d is not between 0 and 255",
+                version);
         level = Math.max(level, Math.max(version, machine.since()));
         reserve(COMMAND_HEADER_BYTES + bytes);
         commands.putInt(bytes).put((byte) machine.number()).put((byte) version);

@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.common.Check;
 import io.mainstay.kernel.directory.DirectoryUpgrade;
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.engine.GroupApplier;
@@ -18,8 +19,6 @@ import io.mainstay.kernel.group.snapshot.SnapshotServer;
 import io.mainstay.kernel.group.snapshot.SnapshotStore;
 import io.mainstay.kernel.group.transport.PeerLink;
 import io.mainstay.kernel.group.transport.RaftFrame;
-
-import io.mainstay.common.Check;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Disk;
 import io.mainstay.platform.Platform;
@@ -95,7 +94,8 @@ public final class RaftGroups implements AutoCloseable {
         this.journal = journal;
         this.wiring = wiring;
         this.scheduler =
-                new RaftScheduler(config, platform, journal, wiring, hosted, () -> notReady.countDown());
+                new RaftScheduler(
+                        config, platform, journal, wiring, hosted, () -> notReady.countDown());
     }
 
     /// Returns the number of data groups of a data directory: the number it was created with, or
@@ -231,7 +231,8 @@ public final class RaftGroups implements AutoCloseable {
         notReady = new CountDownLatch(storage.size());
         Semaphore rebuildPermit = new Semaphore(1);
         for (GroupStorage groupStorage : storage.values()) {
-            StateMachineSet groupMachines = new StateMachineSet(machines.apply(GroupInfo.of(groupStorage.id())));
+            StateMachineSet groupMachines =
+                    new StateMachineSet(machines.apply(GroupInfo.of(groupStorage.id())));
             GroupRunner created = createRunner(factory, groupStorage, groupMachines, rebuildPermit);
             byId.put(groupStorage.id(), created);
             hosted.add(created);
@@ -256,7 +257,10 @@ public final class RaftGroups implements AutoCloseable {
     }
 
     private GroupRunner createRunner(
-            GroupFactory factory, GroupStorage storage, StateMachineSet machines, Semaphore rebuildPermit)
+            GroupFactory factory,
+            GroupStorage storage,
+            StateMachineSet machines,
+            Semaphore rebuildPermit)
             throws IOException {
         int id = storage.id();
         LocalGroup group = factory.newGroup(storage);
@@ -274,7 +278,8 @@ public final class RaftGroups implements AutoCloseable {
         }
         storage.log().onReplayFinished();
         GroupApplier.SnapshotListener snapshotListener =
-                (snapshot, timeMs) -> runOnDriver(() -> engine(id).onSnapshotWritten(snapshot, timeMs));
+                (snapshot, timeMs) ->
+                        runOnDriver(() -> engine(id).onSnapshotWritten(snapshot, timeMs));
         GroupApplier applier = factory.newApplier(group, storage, machines, snapshotListener);
         // Without its manifest a group has no voters and no engine, so startup fails.
         storage.snapshots().latestFor(storage.log().startOffset());
@@ -360,7 +365,9 @@ public final class RaftGroups implements AutoCloseable {
     /// Sets how long a command may linger while many clients write, so that commands share a sync.
     ///
     /// @param maxDelay zero disables lingering
-    public void setCommitDelay(Duration maxDelay) { scheduler.commitLinger.setMaxDelay(maxDelay); }
+    public void setCommitDelay(Duration maxDelay) {
+        scheduler.commitLinger.setMaxDelay(maxDelay);
+    }
 
     /// Starts the threads.
     public void start() {
@@ -489,7 +496,8 @@ public final class RaftGroups implements AutoCloseable {
 
     /// Whether any group is in the state [DiskQuorum#MAJORITY_IS_LOW].
     public boolean isQuorumDiskLow() {
-        return hosted.stream().anyMatch(each -> each.group().diskQuorum == DiskQuorum.MAJORITY_IS_LOW);
+        return hosted.stream()
+                .anyMatch(each -> each.group().diskQuorum == DiskQuorum.MAJORITY_IS_LOW);
     }
 
     /// Returns the error message of the first group that is blocked on data of a later release, or
@@ -539,7 +547,9 @@ public final class RaftGroups implements AutoCloseable {
     ///
     /// @param groups the cluster's number of data groups
     public void addDataReplicas(int groups) throws IOException {
-        Check.that(hosted(GroupKind.DATA).isEmpty(), "this node already has replicas of the data groups");
+        Check.that(
+                hosted(GroupKind.DATA).isEmpty(),
+                "this node already has replicas of the data groups");
         identity.withDataGroups(groups).write(platform.disk());
     }
 
@@ -580,7 +590,8 @@ public final class RaftGroups implements AutoCloseable {
     /// @param directory the node's [#directoryId()]
     /// @return an empty string on success, else the name of the error; a retry is safe
     public CompletableFuture<String> addVoter(int group, int node, String directory) {
-        return runOnLeader(group, engine -> engine.membership().addVoter(node, Uuid.fromString(directory)));
+        return runOnLeader(
+                group, engine -> engine.membership().addVoter(node, Uuid.fromString(directory)));
     }
 
     /// Demotes a voter to an observer; the reverse of [#addVoter].

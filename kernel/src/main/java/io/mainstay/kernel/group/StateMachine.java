@@ -35,8 +35,10 @@ public interface StateMachine<C, R> {
     /// Decodes a command of [CommandBatcher#submitWithPayload]. Its payload stays in the journal,
     /// and is read from the [PayloadStore] by address and length. Only for groups of the kind
     /// [GroupKind#QUEUES].
-    default C decodeWithPayload(int version, ByteBuffer head, long payloadAddress, int payloadBytes) {
-        throw new Check.InvariantViolation("state machine " + id() + " does not support large payloads");
+    default C decodeWithPayload(
+            int version, ByteBuffer head, long payloadAddress, int payloadBytes) {
+        throw new Check.InvariantViolation(
+                "state machine " + id() + " does not support large payloads");
     }
 
     /// Whether applying the command and the following [#publish] take time proportional to its

@@ -68,7 +68,8 @@ public interface Journal extends AutoCloseable {
     /// @param from the start of the range within the payload
     /// @return null if the record's segment was recycled, or if this journal reads only whole
     ///     records
-    default @Nullable UncheckedRange payloadRange(long recordEnd, int payloadBytes, int from, int bytes) {
+    default @Nullable UncheckedRange payloadRange(
+            long recordEnd, int payloadBytes, int from, int bytes) {
         return null;
     }
 

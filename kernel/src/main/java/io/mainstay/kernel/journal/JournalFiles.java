@@ -80,9 +80,7 @@ final class JournalFiles {
         }
         if (segments.isEmpty() && disk.exists(INITIALIZED_MARKER)) {
             throw new CorruptJournalException(
-                    "All journal segments in "
-                            + disk.describe(Segment.DIRECTORY)
-                            + " are missing");
+                    "All journal segments in " + disk.describe(Segment.DIRECTORY) + " are missing");
         }
         return segments;
     }
@@ -109,7 +107,9 @@ final class JournalFiles {
             return;
         }
         file.close();
-        if (header != null && header.sequence() == sequence && header.totalBytes() == segmentBytes) {
+        if (header != null
+                && header.sequence() == sequence
+                && header.totalBytes() == segmentBytes) {
             checkSize(disk, name, header, size);
         }
         if (header == null || header.sequence() != sequence) {

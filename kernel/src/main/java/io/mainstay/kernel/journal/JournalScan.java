@@ -48,7 +48,9 @@ final class JournalScan {
             reachedSegmentEnd = false;
             int scanEnd =
                     new SegmentScan(segment, segmentBytes)
-                            .scanRecords(Segment.FILE_HEADER_BYTES, new RecordVisitor(segment, base, visitor));
+                            .scanRecords(
+                                    Segment.FILE_HEADER_BYTES,
+                                    new RecordVisitor(segment, base, visitor));
             position = base + scanEnd;
             if (!reachedSegmentEnd) {
                 failIfCorrupt(segment, scanEnd);

@@ -103,7 +103,9 @@ public final class JournalVerifier {
 
     private void verifySegment(long sequence, String name, Disk.File file) throws IOException {
         Segment.FileHeader fileHeader = Segment.readFileHeader(file);
-        if (fileHeader == null || fileHeader.sequence() != sequence || !fileHeader.isKnownVersion()) {
+        if (fileHeader == null
+                || fileHeader.sequence() != sequence
+                || !fileHeader.isKnownVersion()) {
             corruptions.add(
                     new Corruption(
                             disk.describe(name),
@@ -121,7 +123,10 @@ public final class JournalVerifier {
                             sequence * segmentBytes + file.size(),
                             file.size(),
                             segmentBytes,
-                            "the file is truncated to " + file.size() + " bytes of " + segmentBytes));
+                            "the file is truncated to "
+                                    + file.size()
+                                    + " bytes of "
+                                    + segmentBytes));
         }
         SegmentScan scan =
                 new SegmentScan(new Segment(name, file, sequence, fileHeader.salt()), segmentBytes);

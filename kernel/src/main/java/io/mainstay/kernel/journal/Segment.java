@@ -54,7 +54,8 @@ record Segment(String name, Disk.File file, long sequence, long salt) {
                 || header.getInt(CRC_AT) != crc(header)) {
             return null;
         }
-        return new FileHeader(header.getInt(8), header.getInt(12), header.getLong(16), header.getLong(24));
+        return new FileHeader(
+                header.getInt(8), header.getInt(12), header.getLong(16), header.getLong(24));
     }
 
     private static int crc(ByteBuffer header) {

@@ -120,7 +120,8 @@ public final class SegmentedJournal implements Journal {
                 scan.run(
                         new JournalScan.Visitor() {
                             @Override
-                            public void onRecord(Header header, long recordEnd, ByteBuffer payload) {
+                            public void onRecord(
+                                    Header header, long recordEnd, ByteBuffer payload) {
                                 track(header, recordEnd);
                                 replay.onRecord(
                                         header.type(),
@@ -152,7 +153,8 @@ public final class SegmentedJournal implements Journal {
                         truncatedAtStart,
                         tailStart);
             }
-            new UnsyncedTailRewriter(segments, segmentBytes, tailStart).rewrite(scan.durableBelow());
+            new UnsyncedTailRewriter(segments, segmentBytes, tailStart)
+                    .rewrite(scan.durableBelow());
             end = tailStart;
         }
         if (!disk.exists(JournalFiles.INITIALIZED_MARKER)) {
@@ -212,7 +214,8 @@ public final class SegmentedJournal implements Journal {
         }
     }
 
-    static boolean skipCorrupt(ReplayHandler replay, Header header, long recordEnd, ByteBuffer payload) {
+    static boolean skipCorrupt(
+            ReplayHandler replay, Header header, long recordEnd, ByteBuffer payload) {
         return isGroupRecord(header.type())
                 && replay.onCorruptRecord(
                         header.type(),
@@ -249,7 +252,11 @@ public final class SegmentedJournal implements Journal {
         Check.that(open, "append to a journal that is not open");
         throwIfFailed();
         int bytes = RecordFormat.recordBytes(payload.remaining());
-        int maxRecordBytes = segmentBytes - Segment.FILE_HEADER_BYTES - 2 * RecordFormat.HEADER_BYTES - Long.BYTES;
+        int maxRecordBytes =
+                segmentBytes
+                        - Segment.FILE_HEADER_BYTES
+                        - 2 * RecordFormat.HEADER_BYTES
+                        - Long.BYTES;
         Check.that(
                 bytes <= maxRecordBytes,
                 "record of %d bytes is too large for segments of %d bytes (max %d)",
@@ -265,7 +272,9 @@ public final class SegmentedJournal implements Journal {
         try {
             if (!fits(bytes + RecordFormat.HEADER_BYTES) && !spares.canStartSegment()) {
                 throw new JournalFullException(
-                        "not enough disk space for another journal segment of " + segmentBytes + " bytes");
+                        "not enough disk space for another journal segment of "
+                                + segmentBytes
+                                + " bytes");
             }
             if (!commitBlockOpen) {
                 openCommitBlock();
@@ -475,7 +484,8 @@ public final class SegmentedJournal implements Journal {
         ByteBuffer headerBytes = ByteBuffer.allocate(RecordFormat.HEADER_BYTES);
         int at = (int) (start % segmentBytes);
         segment.file().read(headerBytes, at);
-        Header header = RecordFormat.readHeader(headerBytes.flip(), segment.salt(), segment.sequence(), at);
+        Header header =
+                RecordFormat.readHeader(headerBytes.flip(), segment.salt(), segment.sequence(), at);
         int payloadAt = target.position();
         if (header != null && header.payloadBytes() == bytes) {
             segment.file().read(target, at + RecordFormat.HEADER_BYTES);
@@ -497,7 +507,8 @@ public final class SegmentedJournal implements Journal {
     }
 
     @Override
-    public @Nullable UncheckedRange payloadRange(long recordEnd, int payloadBytes, int from, int bytes) {
+    public @Nullable UncheckedRange payloadRange(
+            long recordEnd, int payloadBytes, int from, int bytes) {
         long start = recordEnd - RecordFormat.recordBytes(payloadBytes);
         Segment segment = segments.get(start / segmentBytes);
         long at = start % segmentBytes + RecordFormat.HEADER_BYTES + from;

@@ -179,7 +179,8 @@ final class SpareSegmentPool {
     }
 
     private boolean isStepDue(long now) {
-        return needsPreallocation() && (backlogBytes.get() >= STEP_BYTES || now - lastFillNanos >= STEP_NANOS);
+        return needsPreallocation()
+                && (backlogBytes.get() >= STEP_BYTES || now - lastFillNanos >= STEP_NANOS);
     }
 
     /// Whether the backlog is so large that the journal must wait for preallocation.

@@ -90,7 +90,8 @@ final class CallLane implements PeerCalls, LaneHandler {
             ByteBuffer request,
             Duration timeout,
             CompletableFuture<ByteBuffer> response) {
-        Map<Long, PendingCall> nodeCalls = pendingCalls.computeIfAbsent(node, id -> new HashMap<>());
+        Map<Long, PendingCall> nodeCalls =
+                pendingCalls.computeIfAbsent(node, id -> new HashMap<>());
         if (nodeCalls.size() >= limits.maxPendingCalls()) {
             fail(
                     response,
@@ -103,7 +104,9 @@ final class CallLane implements PeerCalls, LaneHandler {
         long id = ++lastId;
         ScheduledFuture<?> timeoutTask =
                 loop.schedule(
-                        () -> onTimeout(node, id, timeout), timeout.toNanos(), TimeUnit.NANOSECONDS);
+                        () -> onTimeout(node, id, timeout),
+                        timeout.toNanos(),
+                        TimeUnit.NANOSECONDS);
         nodeCalls.put(id, new PendingCall(response, timeoutTask, kind));
         if (link.isSelf(node)) {
             dispatch(node, id, (byte) kind.number(), request, frame -> onResponse(node, frame));
@@ -152,7 +155,12 @@ final class CallLane implements PeerCalls, LaneHandler {
         if (frame.code() == CallFrame.RESPONSE) {
             call.dispatch.complete(frame.body());
         } else {
-            fail(call.dispatch, Reason.REJECTED, "%s: %s", link.displayName(node), frame.rejectionReason());
+            fail(
+                    call.dispatch,
+                    Reason.REJECTED,
+                    "%s: %s",
+                    link.displayName(node),
+                    frame.rejectionReason());
         }
     }
 
@@ -215,7 +223,8 @@ final class CallLane implements PeerCalls, LaneHandler {
         }
     }
 
-    private CallFrame responseFrame(long id, @Nullable ByteBuffer response, @Nullable Throwable rejection) {
+    private CallFrame responseFrame(
+            long id, @Nullable ByteBuffer response, @Nullable Throwable rejection) {
         if (response == null) {
             Throwable cause =
                     rejection instanceof CompletionException && rejection.getCause() != null
@@ -223,10 +232,14 @@ final class CallLane implements PeerCalls, LaneHandler {
                             : rejection;
             LOG.debug("Rejecting a call because its handler failed", cause);
             return CallFrame.rejection(
-                    id, cause == null ? "the handler returned no response" : String.valueOf(cause.getMessage()));
+                    id,
+                    cause == null
+                            ? "the handler returned no response"
+                            : String.valueOf(cause.getMessage()));
         }
         return response.remaining() > limits.callBytes()
-                ? CallFrame.rejection(id, "the response is too large: " + response.remaining() + " bytes")
+                ? CallFrame.rejection(
+                        id, "the response is too large: " + response.remaining() + " bytes")
                 : new CallFrame(id, CallFrame.RESPONSE, response);
     }
 

@@ -72,7 +72,9 @@ final class InboundPeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
             // A joining or starting node may connect before this node is ready for it.
             boolean early = link.isEarly(caller);
             rejectionLog.log(
-                    early ? Level.INFO : Level.WARN, context.channel(), "was rejected: " + rejection);
+                    early ? Level.INFO : Level.WARN,
+                    context.channel(),
+                    "was rejected: " + rejection);
             context.writeAndFlush(PeerHello.encodeRejection(String.valueOf(rejection)))
                     .addListener(ChannelFutureListener.CLOSE);
             return;
@@ -103,7 +105,8 @@ final class InboundPeerConnection extends SimpleChannelInboundHandler<ByteBuf> {
     void recheck(ChannelHandlerContext context) {
         PeerHello caller = hello;
         if (caller != null
-                && link.rejectionReason(caller, PeerLane.of(caller.lane()), context.channel()) != null) {
+                && link.rejectionReason(caller, PeerLane.of(caller.lane()), context.channel())
+                        != null) {
             context.close();
         }
     }

@@ -57,7 +57,11 @@ public final class JoinClient {
             throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
-                return callOnce(address, new FingerprintTrustManager(fingerprint), request.duplicate(), timeout);
+                return callOnce(
+                        address,
+                        new FingerprintTrustManager(fingerprint),
+                        request.duplicate(),
+                        timeout);
             } catch (IOException e) {
                 if (!isPrematureClose(e)) {
                     throw e;
@@ -86,15 +90,18 @@ public final class JoinClient {
     /// it is authentic and, through the fingerprint, that it belongs to this connection.
     ///
     /// @throws IOException if the address is unreachable
-    public static UnverifiedResponse callUnverified(InetSocketAddress address, ByteBuffer request, Duration timeout)
-            throws IOException {
+    public static UnverifiedResponse callUnverified(
+            InetSocketAddress address, ByteBuffer request, Duration timeout) throws IOException {
         FingerprintTrustManager trustAny = new FingerprintTrustManager(null);
         ByteBuffer response = callOnce(address, trustAny, request, timeout);
         return new UnverifiedResponse(trustAny.presentedFingerprint, response);
     }
 
     private static ByteBuffer callOnce(
-            InetSocketAddress address, FingerprintTrustManager trustManager, ByteBuffer request, Duration timeout)
+            InetSocketAddress address,
+            FingerprintTrustManager trustManager,
+            ByteBuffer request,
+            Duration timeout)
             throws IOException {
         int millis = (int) timeout.toMillis();
         try (Socket plain = new Socket()) {
@@ -130,7 +137,8 @@ public final class JoinClient {
         send(out, new CallFrame(1, (byte) CallKind.CLUSTER.number(), request).encode());
         CallFrame response = CallFrame.decode(receive(in));
         if (response.code() != CallFrame.RESPONSE) {
-            throw new PeerCallException(PeerCallException.Reason.REJECTED, response.rejectionReason());
+            throw new PeerCallException(
+                    PeerCallException.Reason.REJECTED, response.rejectionReason());
         }
         return response.body();
     }
@@ -180,7 +188,8 @@ public final class JoinClient {
             try {
                 X509Certificate ca = chain[chain.length - 1];
                 presentedFingerprint = JoinClient.fingerprint(ca);
-                if (fingerprint != null && !MessageDigest.isEqual(fingerprint, presentedFingerprint)) {
+                if (fingerprint != null
+                        && !MessageDigest.isEqual(fingerprint, presentedFingerprint)) {
                     throw new CertificateException(
                             "the node belongs to another cluster than the join token");
                 }

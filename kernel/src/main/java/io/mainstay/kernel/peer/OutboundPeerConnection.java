@@ -186,7 +186,8 @@ final class OutboundPeerConnection {
                                         channel.pipeline()
                                                 .addLast(
                                                         new IdleStateHandler(
-                                                                limits.heartbeatInterval().toMillis(),
+                                                                limits.heartbeatInterval()
+                                                                        .toMillis(),
                                                                 0,
                                                                 0,
                                                                 TimeUnit.MILLISECONDS));
@@ -213,7 +214,8 @@ final class OutboundPeerConnection {
         rejected = false;
         if (!closed) {
             logFailureOnce("Cannot connect to %s at %s: %s", reason.getMessage());
-            if (reason instanceof ConnectException && !(reason instanceof ConnectTimeoutException)) {
+            if (reason instanceof ConnectException
+                    && !(reason instanceof ConnectTimeoutException)) {
                 laneHandler.onConnectionRefused(node);
             }
         }
@@ -243,7 +245,9 @@ final class OutboundPeerConnection {
         // Reset the backoff only later, so that a peer that closes new connections at once is not
         // retried at full speed.
         loop.schedule(
-                () -> resetBackoffIfStable(channel), limits.maxBackoff().toMillis(), TimeUnit.MILLISECONDS);
+                () -> resetBackoffIfStable(channel),
+                limits.maxBackoff().toMillis(),
+                TimeUnit.MILLISECONDS);
     }
 
     private void resetBackoffIfStable(Channel channel) {
@@ -301,7 +305,8 @@ final class OutboundPeerConnection {
             String rejection = PeerHello.decodeRejection(frame);
             rejected = rejection != null;
             PeerHello response = rejection == null ? PeerHello.decode(frame) : null;
-            String problem = response == null ? rejection : validateHello(response, context.channel());
+            String problem =
+                    response == null ? rejection : validateHello(response, context.channel());
             if (response != null && problem == null) {
                 PeerFraming.raiseFrameLimit(context.pipeline(), limits.frameBytes());
                 onEstablished(context.channel(), response);
@@ -328,9 +333,12 @@ final class OutboundPeerConnection {
                 idleIntervals = idle.isFirst() ? 1 : idleIntervals + 1;
                 // A node that starts on a busy machine is slow to complete the handshake, and each
                 // aborted attempt costs it the same work again.
-                Duration timeout = established == null ? limits.handshakeTimeout() : limits.idleTimeout();
+                Duration timeout =
+                        established == null ? limits.handshakeTimeout() : limits.idleTimeout();
                 if (idleIntervals * limits.heartbeatInterval().toMillis() >= timeout.toMillis()) {
-                    LOG.info("Closing the connection to {}: no response within the timeout", name.get());
+                    LOG.info(
+                            "Closing the connection to {}: no response within the timeout",
+                            name.get());
                     context.close();
                 } else if (established != null) {
                     PeerFraming.sendHeartbeat(context);

@@ -105,14 +105,16 @@ record PeerHello(
     /// Encodes the response to a rejected hello.
     static ByteBuf encodeRejection(String reason) {
         ByteBuf frame = Unpooled.buffer().writeInt(REJECTION_MAGIC);
-        ByteBufUtil.writeUtf8(frame, reason.substring(0, Math.min(MAX_REASON_CHARS, reason.length())));
+        ByteBufUtil.writeUtf8(
+                frame, reason.substring(0, Math.min(MAX_REASON_CHARS, reason.length())));
         return frame;
     }
 
     /// Returns the reason of a rejection frame. For any other frame, returns null and consumes
     /// nothing.
     static @Nullable String decodeRejection(ByteBuf frame) {
-        if (frame.readableBytes() < Integer.BYTES || frame.getInt(frame.readerIndex()) != REJECTION_MAGIC) {
+        if (frame.readableBytes() < Integer.BYTES
+                || frame.getInt(frame.readerIndex()) != REJECTION_MAGIC) {
             return null;
         }
         frame.skipBytes(Integer.BYTES);

@@ -126,7 +126,8 @@ final class PeerInputStream extends InputStream {
                             .putLong(next)
                             .put(request.duplicate())
                             .flip();
-            pendingChunks.add(calls.call(node, kind, chunkRequest, CALL_TIMEOUT).toCompletableFuture());
+            pendingChunks.add(
+                    calls.call(node, kind, chunkRequest, CALL_TIMEOUT).toCompletableFuture());
         }
     }
 

@@ -105,7 +105,8 @@ public record PeerKeys(
         return "-----BEGIN %s-----%n%s%n-----END %s-----%n"
                 .formatted(
                         label,
-                        Base64.getMimeEncoder(PEM_LINE_LENGTH, new byte[] {'\n'}).encodeToString(bytes),
+                        Base64.getMimeEncoder(PEM_LINE_LENGTH, new byte[] {'\n'})
+                                .encodeToString(bytes),
                         label);
     }
 

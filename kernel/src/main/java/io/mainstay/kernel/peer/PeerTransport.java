@@ -40,7 +40,8 @@ final class PeerTransport {
         return EPOLL
                 ? new ServerBootstrap()
                         .channel(EpollServerSocketChannel.class)
-                        .childOption(EpollChannelOption.TCP_USER_TIMEOUT, (int) userTimeout.toMillis())
+                        .childOption(
+                                EpollChannelOption.TCP_USER_TIMEOUT, (int) userTimeout.toMillis())
                 : new ServerBootstrap().channel(NioServerSocketChannel.class);
     }
 }

@@ -105,7 +105,8 @@ final class RaftEventLoop implements IoPoller, AutoCloseable {
     /// Closes the connections, and stops the thread once the driver has returned.
     @Override
     public void close() {
-        eventLoop().shutdownGracefully(0, 1, TimeUnit.SECONDS)
+        eventLoop()
+                .shutdownGracefully(0, 1, TimeUnit.SECONDS)
                 .awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
     }
 }

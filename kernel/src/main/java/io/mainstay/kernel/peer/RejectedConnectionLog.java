@@ -39,7 +39,10 @@ final class RejectedConnectionLog {
         String message = "Connection from %s %s".formatted(host, reason);
         if (recentlyLogged.size() < MAX_LINES && recentlyLogged.add(message)) {
             LOG.atLevel(level).log(message);
-            loop.schedule(() -> recentlyLogged.remove(message), SUPPRESSION_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+            loop.schedule(
+                    () -> recentlyLogged.remove(message),
+                    SUPPRESSION_PERIOD.toMillis(),
+                    TimeUnit.MILLISECONDS);
         }
     }
 }

@@ -140,8 +140,7 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
     public synchronized InetSocketAddress listen(InetSocketAddress bind) throws IOException {
         if (tls == null && (bind.isUnresolved() || !bind.getAddress().isLoopbackAddress())) {
             throw new IOException(
-                    "Without TLS, the peer port can listen on loopback only, not on "
-                            + bind);
+                    "Without TLS, the peer port can listen on loopback only, not on " + bind);
         }
         var bound =
                 PeerTransport.serverBootstrap(limits.idleTimeout())
@@ -344,7 +343,8 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
     /// Whether that node is up but rejects this node's connections, as far as is known.
     public boolean isRejectedBy(int node) {
         Peer peer = peers.get(node);
-        return peer != null && peer.lanes.values().stream().anyMatch(OutboundPeerConnection::isRejected);
+        return peer != null
+                && peer.lanes.values().stream().anyMatch(OutboundPeerConnection::isRejected);
     }
 
     @Override
@@ -365,7 +365,11 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
     @Nullable String rejectionReason(PeerHello caller, @Nullable PeerLane lane, Channel channel) {
         if (!caller.isCompatible()) {
             return "the caller supports link versions %d to %d, the receiving node %d to %d"
-                    .formatted(caller.oldest(), caller.newest(), PeerHello.MIN_VERSION, PeerHello.MAX_VERSION);
+                    .formatted(
+                            caller.oldest(),
+                            caller.newest(),
+                            PeerHello.MIN_VERSION,
+                            PeerHello.MAX_VERSION);
         }
         if (lane == null) {
             return "the caller requested a lane that the receiving node's release does not support";

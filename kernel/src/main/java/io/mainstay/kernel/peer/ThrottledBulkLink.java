@@ -42,7 +42,10 @@ final class ThrottledBulkLink implements BulkLink {
                                 return;
                             }
                             long due = transferNanos(response.remaining(), bytesPerSecond);
-                            completeAfter(due - (loop.ticker().nanoTime() - startNanos), throttled, response);
+                            completeAfter(
+                                    due - (loop.ticker().nanoTime() - startNanos),
+                                    throttled,
+                                    response);
                         });
         return throttled;
     }
@@ -52,7 +55,8 @@ final class ThrottledBulkLink implements BulkLink {
         return (long) ((double) bytes / bytesPerSecond * TimeUnit.SECONDS.toNanos(1));
     }
 
-    private void completeAfter(long nanos, CompletableFuture<ByteBuffer> throttled, ByteBuffer response) {
+    private void completeAfter(
+            long nanos, CompletableFuture<ByteBuffer> throttled, ByteBuffer response) {
         if (nanos <= 0) {
             throttled.complete(response);
             return;

@@ -28,7 +28,8 @@ public final class PeerRpc {
     private static final Logger LOG = LoggerFactory.getLogger(PeerRpc.class);
 
     private final RpcTransport transport;
-    private final ConcurrentHashMap<Integer, Registration<?, ?>> registrations = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Integer, Registration<?, ?>> registrations =
+            new ConcurrentHashMap<>();
 
     public PeerRpc(RpcTransport transport) {
         this.transport = transport;
@@ -68,7 +69,8 @@ public final class PeerRpc {
 
     /// @param done called once, on any thread. The result is empty if the node is unreachable, does
     ///     not support the method, or exceeds the method's timeout
-    public <Q, A> void call(int node, RpcMethod<Q, A> method, Q request, Consumer<Optional<A>> done) {
+    public <Q, A> void call(
+            int node, RpcMethod<Q, A> method, Q request, Consumer<Optional<A>> done) {
         ByteBuffer bytes = method.requestCodec().write(request);
         ByteBuffer frame =
                 ByteBuffer.allocate(Integer.BYTES + bytes.remaining())
@@ -131,11 +133,15 @@ public final class PeerRpc {
             Registration<?, ?> registration = registrations.get(number);
             return registration == null
                     ? CompletableFuture.failedFuture(
-                            new IllegalArgumentException("RPC method " + number + " is not supported"))
+                            new IllegalArgumentException(
+                                    "RPC method " + number + " is not supported"))
                     : registration.handle(node, frame.slice());
         } catch (RuntimeException unreadable) {
             // A request from another release, or a bug. Keep serving other requests.
-            LOG.warn("Failed to handle an RPC request from {}", transport.displayName(node), unreadable);
+            LOG.warn(
+                    "Failed to handle an RPC request from {}",
+                    transport.displayName(node),
+                    unreadable);
             return CompletableFuture.failedFuture(unreadable);
         }
     }

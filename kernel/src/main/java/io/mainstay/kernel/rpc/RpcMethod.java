@@ -10,7 +10,8 @@ import java.nio.ByteBuffer;
 /// @param responseCodec encodes and decodes the response
 /// @param <Q> the request type
 /// @param <A> the response type
-public record RpcMethod<Q, A>(int number, long timeoutMs, Codec<Q> requestCodec, Codec<A> responseCodec) {
+public record RpcMethod<Q, A>(
+        int number, long timeoutMs, Codec<Q> requestCodec, Codec<A> responseCodec) {
 
     /// The timeout for requests that a user waits for.
     public static final long DEFAULT_TIMEOUT_MS = 2_000;

@@ -135,7 +135,12 @@ final class TimerRun {
         int high = block.count - 1;
         while (low <= high) {
             int middle = (low + high) >>> 1;
-            int order = Timer.compare(longs[middle * LONGS_PER_TIMER], longs[middle * LONGS_PER_TIMER + 1], dueMs, key);
+            int order =
+                    Timer.compare(
+                            longs[middle * LONGS_PER_TIMER],
+                            longs[middle * LONGS_PER_TIMER + 1],
+                            dueMs,
+                            key);
             if (order == 0) {
                 return block.isRemoved(middle) ? null : remove(index, middle, longs);
             }
@@ -207,7 +212,10 @@ final class TimerRun {
         int at = block.front;
         long[] longs = from.longs(block);
         from.remove(0, at, longs);
-        into.add(longs[at * LONGS_PER_TIMER], longs[at * LONGS_PER_TIMER + 1], longs[at * LONGS_PER_TIMER + 2]);
+        into.add(
+                longs[at * LONGS_PER_TIMER],
+                longs[at * LONGS_PER_TIMER + 1],
+                longs[at * LONGS_PER_TIMER + 2]);
         return true;
     }
 
@@ -224,7 +232,10 @@ final class TimerRun {
     }
 
     static Timer timer(long[] longs, int at) {
-        return new Timer(longs[at * LONGS_PER_TIMER], longs[at * LONGS_PER_TIMER + 1], longs[at * LONGS_PER_TIMER + 2]);
+        return new Timer(
+                longs[at * LONGS_PER_TIMER],
+                longs[at * LONGS_PER_TIMER + 1],
+                longs[at * LONGS_PER_TIMER + 2]);
     }
 
     /// Returns the lowest key of the remaining timers.

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mainstay.common.Check;
 import io.mainstay.kernel.directory.ForceNewCluster;
 import io.mainstay.kernel.group.GroupKind;
-import io.mainstay.kernel.group.StateMigration;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftGroupsConfig;
+import io.mainstay.kernel.group.StateMigration;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.platform.Clock;
@@ -69,7 +69,12 @@ class ClusterManagerTest {
                 SegmentedJournal.open(new JournalConfig(SEGMENT_BYTES, 0), platform);
         ClusterManager cluster = ClusterManager.open(platform, name, "0", true);
         RaftGroupsConfig config =
-                cluster.join(to, null, new AdvertisedPeerAddress("", 0), RaftGroupsConfig.DEFAULT, false);
+                cluster.join(
+                        to,
+                        null,
+                        new AdvertisedPeerAddress("", 0),
+                        RaftGroupsConfig.DEFAULT,
+                        false);
         PlacementMachine placement = new PlacementMachine(Placement.initial(8, 8));
         RaftGroups groups =
                 RaftGroups.open(
@@ -114,7 +119,11 @@ class ClusterManagerTest {
         String own = by.cluster.address();
         String token =
                 by.cluster
-                        .invite(own.isEmpty() ? new AdvertisedPeerAddress("", 0).withDefaultPort("127.0.0.1") : "")
+                        .invite(
+                                own.isEmpty()
+                                        ? new AdvertisedPeerAddress("", 0)
+                                                .withDefaultPort("127.0.0.1")
+                                        : "")
                         .get(30, TimeUnit.SECONDS);
         return new JoinTarget(by.cluster.address(), token);
     }
@@ -146,10 +155,7 @@ class ClusterManagerTest {
         JoinTarget unused = invitation(one);
 
         two.cluster.rotateCa().get(60, TimeUnit.SECONDS);
-        await(
-                () ->
-                        trustedCas("one").size() == 1
-                                && trustedCas("one").equals(trustedCas("two")));
+        await(() -> trustedCas("one").size() == 1 && trustedCas("one").equals(trustedCas("two")));
         assertThat(trustedCas("one")).isNotEqualTo(before);
         nodes.remove(two);
         two.close();
@@ -163,9 +169,13 @@ class ClusterManagerTest {
         clockLag = Duration.ofDays(61);
         Node one = start("one", null);
         Node two = start("two", invitation(one));
-        assertThat(List.of(certificateExpiry(one), certificateExpiry(two))).allMatch(end -> end.isBefore(inDays(30)));
+        assertThat(List.of(certificateExpiry(one), certificateExpiry(two)))
+                .allMatch(end -> end.isBefore(inDays(30)));
         clockLag = Duration.ZERO;
-        await(() -> certificateExpiry(one).isAfter(inDays(88)) && certificateExpiry(two).isAfter(inDays(88)));
+        await(
+                () ->
+                        certificateExpiry(one).isAfter(inDays(88))
+                                && certificateExpiry(two).isAfter(inDays(88)));
         nodes.remove(two);
         two.close();
         Node again = start("two", null);

@@ -17,7 +17,8 @@ import java.util.stream.IntStream;
 class ImpairmentFailoverTest {
 
     private final Map<Integer, Set<Impairment>> impaired = new HashMap<>();
-    private final List<ClusterMember> members = new ArrayList<>(List.of(member(1), member(2), member(3)));
+    private final List<ClusterMember> members =
+            new ArrayList<>(List.of(member(1), member(2), member(3)));
 
     private static ClusterMember member(int node) {
         return new ClusterMember(node, "n" + node, "d" + node, "", new TreeMap<>(), "", "", 1);

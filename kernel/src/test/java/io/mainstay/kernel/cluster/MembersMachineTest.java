@@ -156,7 +156,8 @@ class MembersMachineTest {
         ClusterMembers now = machine.members();
         assertThat(now.byNode().get(2).isDrained()).isTrue();
         assertThat(now.byNode().get(2).listeners()).isEqualTo(second.listeners());
-        assertThat(VoterPlan.eligibleLeaders(now.byNode().values(), List.of(1, 2))).containsExactly(1);
+        assertThat(VoterPlan.eligibleLeaders(now.byNode().values(), List.of(1, 2)))
+                .containsExactly(1);
         assertThat(VoterPlan.eligibleLeaders(now.byNode().values(), List.of(2)))
                 .as("nobody else can")
                 .containsExactly(2);
@@ -166,7 +167,8 @@ class MembersMachineTest {
 
     @Test
     void restartDoesNotCancelAReplacement() {
-        ClusterMember first = member(1, "a").withPreferredLeaderGroups(java.util.Set.of(12, 3)).withDrained(true);
+        ClusterMember first =
+                member(1, "a").withPreferredLeaderGroups(java.util.Set.of(12, 3)).withDrained(true);
         ClusterMember leaving = first.withLeaving(3, true);
         assertThat(leaving.isDrained()).isTrue();
         assertThat(leaving.requiredRemainingNodes()).isEqualTo(3);
@@ -175,7 +177,15 @@ class MembersMachineTest {
         assertThat(leaving.preferredLeaderGroups()).containsExactly(3, 12);
         assertThat(leaving.listeners()).isEqualTo(member(1, "a").listeners());
         ClusterMember again =
-                new ClusterMember(1, "one", "a", "", leaving.clientsAfterRestart(leaving.listeners()), "", "", 1);
+                new ClusterMember(
+                        1,
+                        "one",
+                        "a",
+                        "",
+                        leaving.clientsAfterRestart(leaving.listeners()),
+                        "",
+                        "",
+                        1);
         assertThat(again.clients()).isEqualTo(leaving.clients());
         assertThat(first.clientsAfterRestart(first.listeners())).doesNotContainKey("drained");
         assertThat(leaving.withLeaving(0, false).isDrained()).isFalse();

@@ -64,7 +64,9 @@ class PlacementMachineTest {
 
     @Test
     void snapshotRestoresAllState() {
-        apply(machine, new Bootstrap(Placement.initial(5, 4).withLevel(2, "0.1 (with a longer name)")));
+        apply(
+                machine,
+                new Bootstrap(Placement.initial(5, 4).withLevel(2, "0.1 (with a longer name)")));
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         machine.snapshot(
                 piece -> {

@@ -21,7 +21,8 @@ class RemovalProbeScheduleTest {
                 .filter(
                         _ -> {
                             List<Integer> asked =
-                                    schedule.peersToProbe(Map.of(2, two, 3, LinkState.CONNECTED), hasLeader);
+                                    schedule.peersToProbe(
+                                            Map.of(2, two, 3, LinkState.CONNECTED), hasLeader);
                             assertThat(asked).doesNotContain(3);
                             return asked.contains(2);
                         })

@@ -61,7 +61,9 @@ class VoterPlanTest {
     /// joined since.
     private static List<ClusterMember> replacing(int node, int nodes, int more) {
         List<ClusterMember> members = new ArrayList<>(members(nodes + more));
-        members.set(node - 1, members.get(node - 1).withLeaving(VoterPlan.requiredRemainingNodes(nodes), false));
+        members.set(
+                node - 1,
+                members.get(node - 1).withLeaving(VoterPlan.requiredRemainingNodes(nodes), false));
         return members;
     }
 
@@ -75,7 +77,8 @@ class VoterPlanTest {
         reachable.removeAll(down);
         Set<Integer> staying = new TreeSet<>(VoterPlan.remainingNodes(members));
         for (int steps = 0; steps < 20; steps++) {
-            VoterPlan.Change change = VoterPlan.nextChange(members, reachable, List.copyOf(now), max);
+            VoterPlan.Change change =
+                    VoterPlan.nextChange(members, reachable, List.copyOf(now), max);
             if (change == null) {
                 return now;
             }
@@ -114,7 +117,8 @@ class VoterPlanTest {
     /// another.
     private static List<ClusterMember> moving(int from, int to, int nodes) {
         List<ClusterMember> members = new ArrayList<>(members(nodes));
-        members.set(from - 1, members.get(from - 1).with(ClusterMember.ReplicaPreference.ELSEWHERE));
+        members.set(
+                from - 1, members.get(from - 1).with(ClusterMember.ReplicaPreference.ELSEWHERE));
         members.set(to - 1, members.get(to - 1).with(ClusterMember.ReplicaPreference.WANTED));
         return members;
     }
@@ -136,7 +140,12 @@ class VoterPlanTest {
     @Test
     void movingReplicasOffANodeDoesNotAffectOtherNodes() {
         List<ClusterMember> members = moving(1, 4, 4);
-        assertThat(settle(VoterPlan.forDataGroups(members.subList(0, 3)), Set.of(), Set.of(2, 3, 4), 3))
+        assertThat(
+                        settle(
+                                VoterPlan.forDataGroups(members.subList(0, 3)),
+                                Set.of(),
+                                Set.of(2, 3, 4),
+                                3))
                 .as("the one that took them is gone for good")
                 .containsExactly(2, 3);
     }
@@ -146,7 +155,9 @@ class VoterPlanTest {
         List<String> zones = List.of("a", "a", "b", "c");
         List<ClusterMember> members = new ArrayList<>();
         for (int node = 1; node <= zones.size(); node++) {
-            members.add(new ClusterMember(node, "", "", "", new TreeMap<>(), zones.get(node - 1), "", 1));
+            members.add(
+                    new ClusterMember(
+                            node, "", "", "", new TreeMap<>(), zones.get(node - 1), "", 1));
         }
         assertThat(settle(members, Set.of(), Set.of(1), 5)).containsExactly(1, 3, 4);
         assertThat(settle(members, Set.of(), Set.of(1, 2, 3), 5)).containsExactly(1, 3, 4);

@@ -1,12 +1,11 @@
 package io.mainstay.kernel.directory;
 
-import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.group.SteppedNode;
-import io.mainstay.kernel.group.engine.SnapshotLoadPolicy;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.group.SteppedNode;
+import io.mainstay.kernel.group.engine.SnapshotLoadPolicy;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.JournalVerifier;
 import io.mainstay.platform.sim.SimDisk;
@@ -72,7 +71,8 @@ class CorruptDirectoryTest {
                                     : file);
             return true;
         }
-        if (file.endsWith(".state") && isOnlyFencedGroup(node, Integer.parseInt(file.split("/")[1]))) {
+        if (file.endsWith(".state")
+                && isOnlyFencedGroup(node, Integer.parseInt(file.split("/")[1]))) {
             assertThatThrownBy(() -> SnapshotLoadPolicy.requireLoaded(node.groups))
                     .hasMessageContaining(file);
             return true;

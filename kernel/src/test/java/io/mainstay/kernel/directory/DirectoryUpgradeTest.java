@@ -1,5 +1,8 @@
 package io.mainstay.kernel.directory;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
@@ -15,10 +18,6 @@ import io.mainstay.kernel.group.RetiredMachine;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.StateMigration;
 import io.mainstay.kernel.group.transport.PeerLink;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.platform.Disk;
@@ -80,7 +79,8 @@ class DirectoryUpgradeTest {
                                                             && group.kind() == GroupKind.DATA
                                                     ? new RetiredMachine(MachineId.PROBE)
                                                     : machines.computeIfAbsent(
-                                                            group.id(), id -> new ValueOffsetsMachine())),
+                                                            group.id(),
+                                                            id -> new ValueOffsetsMachine())),
                             moved,
                             PeerLink.NONE);
             for (int i = 0; i < 1_000 && !leadsAll(); i++) {

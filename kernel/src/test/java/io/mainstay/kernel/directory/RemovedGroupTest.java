@@ -1,5 +1,8 @@
 package io.mainstay.kernel.directory;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.ProbeMachine;
@@ -9,10 +12,6 @@ import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.SteppedNode;
 import io.mainstay.kernel.group.snapshot.SnapshotStore;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.platform.Platform;

@@ -35,7 +35,9 @@ class CommandBatcherTest {
         private void completeNext() {
             Proposal first = inFlight.remove();
             first.completion()
-                    .onComplete(new ProposalOutcome.Applied(0, Collections.nCopies(first.count(), "done")));
+                    .onComplete(
+                            new ProposalOutcome.Applied(
+                                    0, Collections.nCopies(first.count(), "done")));
         }
 
         @Override
@@ -89,7 +91,8 @@ class CommandBatcherTest {
         }
     }
 
-    private static final class FailureMessages implements CommandBatcher.FailureReplyFactory<String> {
+    private static final class FailureMessages
+            implements CommandBatcher.FailureReplyFactory<String> {
         @Override
         public String rejected(ProposalOutcome.Rejected refused) {
             return refused.message();
@@ -190,7 +193,8 @@ class CommandBatcherTest {
 
         String chainBroken = " Write rejected because an earlier pipelined write failed; retry.";
         assertThat(replies)
-                .containsExactly("create full", "delete" + chainBroken, "late" + chainBroken, "other done");
+                .containsExactly(
+                        "create full", "delete" + chainBroken, "late" + chainBroken, "other done");
         assertThat(group.inFlight).isEmpty();
     }
 

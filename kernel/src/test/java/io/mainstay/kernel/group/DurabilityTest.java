@@ -279,7 +279,9 @@ class DurabilityTest {
         assertThat(rejected)
                 .isInstanceOfSatisfying(
                         ProposalOutcome.Rejected.class,
-                        full -> assertThat(full.reason()).isEqualTo(ProposalOutcome.Reason.OVERLOADED));
+                        full ->
+                                assertThat(full.reason())
+                                        .isEqualTo(ProposalOutcome.Reason.OVERLOADED));
         CompletableFuture<ProposalOutcome> freed = new CompletableFuture<>();
         node.groups
                 .group(1)

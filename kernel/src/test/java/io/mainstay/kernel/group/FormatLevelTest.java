@@ -1,9 +1,9 @@
 package io.mainstay.kernel.group;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mainstay.kernel.group.engine.StateMachineSet;
 import io.mainstay.kernel.group.log.LogEntryCodec;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
@@ -37,8 +37,10 @@ class FormatLevelTest {
                                 assertThat(refused.message())
                                         .contains("needs format level " + LATER));
         node.groups.limitFormatLevel(() -> FormatLevel.FIRST);
-        assertThat(propose(node, FormatLevel.NEWEST).join()).isInstanceOf(ProposalOutcome.Rejected.class);
-        assertThat(propose(node, FormatLevel.FIRST).join()).isInstanceOf(ProposalOutcome.Applied.class);
+        assertThat(propose(node, FormatLevel.NEWEST).join())
+                .isInstanceOf(ProposalOutcome.Rejected.class);
+        assertThat(propose(node, FormatLevel.FIRST).join())
+                .isInstanceOf(ProposalOutcome.Applied.class);
     }
 
     @Test
@@ -53,8 +55,7 @@ class FormatLevelTest {
                 .isInstanceOfSatisfying(
                         ProposalOutcome.Rejected.class,
                         refused ->
-                                assertThat(refused.message())
-                                        .contains("requires a later release"));
+                                assertThat(refused.message()).contains("requires a later release"));
         assertThat(node.propose(2, 1)).isNotDone();
         node.settle();
         assertThat(node.role(2)).isEqualTo(RaftGroup.Role.LEADER);
@@ -76,7 +77,8 @@ class FormatLevelTest {
     /// A node that is downgraded must be able to read the later release's snapshots.
     @Test
     void snapshotOmitsStateMachinesAboveTheClusterLevel() {
-        StateMachineSet machines = new StateMachineSet(List.of(new ProbeMachine(), new NewestLevelMachine()));
+        StateMachineSet machines =
+                new StateMachineSet(List.of(new ProbeMachine(), new NewestLevelMachine()));
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         machines.snapshot(piece -> all.writeBytes(bytes(piece)));
         machines.limitFormatLevel(() -> FormatLevel.AUTHORITIES);

@@ -57,7 +57,8 @@ class ForwardingJournal implements Journal {
     }
 
     @Override
-    public @Nullable UncheckedRange payloadRange(long recordEnd, int payloadBytes, int from, int bytes) {
+    public @Nullable UncheckedRange payloadRange(
+            long recordEnd, int payloadBytes, int from, int bytes) {
         return journal.payloadRange(recordEnd, payloadBytes, from, bytes);
     }
 

@@ -37,7 +37,8 @@ public final class KernelSimulation {
 
     final NodeLossScenario nodeLoss = new NodeLossScenario(this);
 
-    private KernelSimulation(long seed, int nodes, FaultMix mix, SimWorkload workload, PlantedBug plant) {
+    private KernelSimulation(
+            long seed, int nodes, FaultMix mix, SimWorkload workload, PlantedBug plant) {
         this.random = new SplittableRandom(seed);
         this.nodes = nodes;
         this.checker = new SimChecker(GROUPS, workload);
@@ -62,12 +63,14 @@ public final class KernelSimulation {
     /// The summary of a run.
     ///
     /// @param trace digest of all events: the same for the same seed
-    public record Report(long seed, long trace, long events, long simulatedMs, SimChecker.Counts counts) {}
+    public record Report(
+            long seed, long trace, long events, long simulatedMs, SimChecker.Counts counts) {}
 
     /// Runs one seed to its end.
     ///
     /// @throws SimulationFailure if an invariant is violated
-    public static Report run(long seed, int nodes, FaultMix mix, SimWorkload workload, PlantedBug plant) {
+    public static Report run(
+            long seed, int nodes, FaultMix mix, SimWorkload workload, PlantedBug plant) {
         KernelSimulation simulation = new KernelSimulation(seed, nodes, mix, workload, plant);
         try (QuietLog quiet = new QuietLog()) {
             simulation.run();
@@ -100,7 +103,9 @@ public final class KernelSimulation {
         scheduleFault(mix.throwMs, this::injectException);
         scheduleFault(mix.disconnectMs, network::dropConnections);
         scheduleFault(mix.votersMs, this::changeVoters);
-        scheduleFault(4_000, () -> randomNode().clock.set(random.nextInt(-mix.clockJumpMs, mix.clockJumpMs)));
+        scheduleFault(
+                4_000,
+                () -> randomNode().clock.set(random.nextInt(-mix.clockJumpMs, mix.clockJumpMs)));
         if (mix.nodeLossMs > 0) {
             nodeLoss.schedule(1 + random.nextInt(nodes - 1), mix.nodeLossMs * SimScheduler.MS);
         }
@@ -257,7 +262,9 @@ public final class KernelSimulation {
             }
             for (SimNode member : members) {
                 // No reservation for a large command is left behind.
-                all &= nodeLoss.isLost(member.id) || member.group(0).largeCommands().reservedBytes() == 0;
+                all &=
+                        nodeLoss.isLost(member.id)
+                                || member.group(0).largeCommands().reservedBytes() == 0;
             }
             if (all && (mix.nodeLossMs == 0 || nodeLoss.isReplaced()) && workload.isSettled()) {
                 members.stream()

@@ -79,7 +79,8 @@ class LargeCommandSimulationTest {
     }
 
     /// A planted bug: reports only payloads that start in the range.
-    private static final class StartOnlyMachine extends ForwardingMachine<PayloadMachine.Command, Long> {
+    private static final class StartOnlyMachine
+            extends ForwardingMachine<PayloadMachine.Command, Long> {
 
         StartOnlyMachine() {
             super(new PayloadMachine());

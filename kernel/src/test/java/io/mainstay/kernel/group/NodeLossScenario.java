@@ -1,9 +1,8 @@
 package io.mainstay.kernel.group;
 
-import io.mainstay.kernel.group.engine.GroupEngine;
-
 import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.cluster.VoterPlan;
+import io.mainstay.kernel.group.engine.GroupEngine;
 
 import org.apache.kafka.common.Uuid;
 

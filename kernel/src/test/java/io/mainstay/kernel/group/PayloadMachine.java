@@ -25,7 +25,8 @@ public final class PayloadMachine implements StateMachine<PayloadMachine.Command
 
     sealed interface Command {
         /// @param maxItems max payloads to retain; beyond that, one is removed
-        record Put(long number, int maxItems, long address, int bytes, int crc) implements Command {}
+        record Put(long number, int maxItems, long address, int bytes, int crc)
+                implements Command {}
 
         record Remove(long number) implements Command {}
     }
@@ -70,7 +71,8 @@ public final class PayloadMachine implements StateMachine<PayloadMachine.Command
     }
 
     @Override
-    public Command decodeWithPayload(int version, ByteBuffer head, long payloadAddress, int payloadBytes) {
+    public Command decodeWithPayload(
+            int version, ByteBuffer head, long payloadAddress, int payloadBytes) {
         return new Command.Put(
                 head.getLong(), head.getInt(), payloadAddress, payloadBytes, head.getInt());
     }

@@ -4,7 +4,6 @@ import io.mainstay.kernel.group.engine.GroupClock;
 import io.mainstay.kernel.group.log.JournalStateStore;
 import io.mainstay.kernel.group.snapshot.SnapshotStore;
 import io.mainstay.kernel.group.transport.HoldRules;
-
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Disk;

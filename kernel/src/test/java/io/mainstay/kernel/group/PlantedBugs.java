@@ -1,11 +1,10 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.kernel.group.LedgerWorkload.Ledger;
 import io.mainstay.kernel.group.engine.GroupClock;
 import io.mainstay.kernel.group.log.JournalStateStore;
 import io.mainstay.kernel.group.snapshot.SnapshotStore;
 import io.mainstay.kernel.group.transport.HoldRules;
-
-import io.mainstay.kernel.group.LedgerWorkload.Ledger;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.RecordType;
 import io.mainstay.platform.Clock;
@@ -41,7 +40,9 @@ public final class PlantedBugs {
                 new HoldRules() {
                     @Override
                     public long requestSyncPosition(ApiKeys api, long journalEnd) {
-                        return api == ApiKeys.FETCH ? 0 : super.requestSyncPosition(api, journalEnd);
+                        return api == ApiKeys.FETCH
+                                ? 0
+                                : super.requestSyncPosition(api, journalEnd);
                     }
                 });
     }
@@ -177,7 +178,9 @@ public final class PlantedBugs {
 
                     @Override
                     public long responseSyncPosition(ApiKeys api, long journalEnd) {
-                        return api == ApiKeys.VOTE ? 0 : super.responseSyncPosition(api, journalEnd);
+                        return api == ApiKeys.VOTE
+                                ? 0
+                                : super.responseSyncPosition(api, journalEnd);
                     }
                 });
     }

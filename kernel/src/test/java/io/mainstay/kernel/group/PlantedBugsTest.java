@@ -155,7 +155,11 @@ class PlantedBugsTest {
                 200, PlantedBugsTest::votes, PlantedBugs::batchesBeforeTheirTermIsSynced),
         OUTCOMES_NOT_HELD(20, 1, PlantedBugsTest::slowDisks, PlantedBugs::outcomesNotHeld),
         SNAPSHOTS_NOT_HELD(
-                60, 1, PlantedBugsTest::memory, PlantedBugs::snapshotsNotHeld, PayloadWorkload::new),
+                60,
+                1,
+                PlantedBugsTest::memory,
+                PlantedBugs::snapshotsNotHeld,
+                PayloadWorkload::new),
         SNAPSHOTS_INSTALLED_WITHOUT_PAYLOADS(
                 10,
                 3,
@@ -165,22 +169,29 @@ class PlantedBugsTest {
         UNSYNCED_APPLIED_BY_EVERY_LEADER(
                 100, PlantedBugsTest::memoryOfSlowDisks, PlantedBugs::unsyncedAppliedByEveryLeader),
         VOTES_NOT_HELD(40, PlantedBugsTest::votesOnSlowDisks, PlantedBugs::votesNotHeld),
-        READS_NOT_CONFIRMED(60, PlantedBugsTest::readsDuringPartitions, PlantedBugs::readsNotConfirmed),
-        ELECTION_STATE_NOT_WRITTEN(60, PlantedBugsTest::votes, PlantedBugs::electionStateNotWritten),
+        READS_NOT_CONFIRMED(
+                60, PlantedBugsTest::readsDuringPartitions, PlantedBugs::readsNotConfirmed),
+        ELECTION_STATE_NOT_WRITTEN(
+                60, PlantedBugsTest::votes, PlantedBugs::electionStateNotWritten),
         ELECTION_STATE_SOMETIMES_LOST(
                 100, PlantedBugsTest::votes, PlantedBugs::electionStateSometimesLost),
         VOTE_FORGOTTEN_AT_START(100, PlantedBugsTest::votes, PlantedBugs::voteForgottenAtStart),
         TRUNCATION_FORGOTTEN(60, PlantedBugsTest::divergentLogs, PlantedBugs::truncationForgotten),
-        TRUNCATION_NOT_WRITTEN(60, PlantedBugsTest::divergentLogs, PlantedBugs::truncationNotWritten),
+        TRUNCATION_NOT_WRITTEN(
+                60, PlantedBugsTest::divergentLogs, PlantedBugs::truncationNotWritten),
         PREFIX_DELETED_BEYOND_SNAPSHOT(
                 10, PlantedBugsTest::restarts, PlantedBugs::prefixDeletedBeyondSnapshot),
         FORWARDED_ACCEPTED_IN_ANY_TERM(
                 30, PlantedBugsTest::forwarding, PlantedBugs::forwardedAcceptedInAnyTerm),
-        FORWARDED_ACCEPTED_TWICE(10, PlantedBugsTest::forwarding, PlantedBugs::forwardedAcceptedTwice),
+        FORWARDED_ACCEPTED_TWICE(
+                10, PlantedBugsTest::forwarding, PlantedBugs::forwardedAcceptedTwice),
         RESENT_TOO_EARLY(10, PlantedBugsTest::forwarding, PlantedBugs::resentTooEarly),
-        JOINER_BOOTSTRAPS_ITS_OWN_CLUSTER(10, PlantedBugsTest::joining, PlantedBugs::joinerBootstrapsItsOwnCluster),
-        ACKNOWLEDGED_BEFORE_THE_MAJORITY(10, FaultMix::allFaults, PlantedBugs::acknowledgedBeforeTheMajority),
-        TIMESTAMPS_FROM_THE_WALL_CLOCK(10, FaultMix::allFaults, PlantedBugs::timestampsFromTheWallClock),
+        JOINER_BOOTSTRAPS_ITS_OWN_CLUSTER(
+                10, PlantedBugsTest::joining, PlantedBugs::joinerBootstrapsItsOwnCluster),
+        ACKNOWLEDGED_BEFORE_THE_MAJORITY(
+                10, FaultMix::allFaults, PlantedBugs::acknowledgedBeforeTheMajority),
+        TIMESTAMPS_FROM_THE_WALL_CLOCK(
+                10, FaultMix::allFaults, PlantedBugs::timestampsFromTheWallClock),
         CLOCK_READ_IN_APPLY(5, FaultMix::allFaults, PlantedBugs::clockReadInApply),
         SNAPSHOT_WITHOUT_ITS_LAST_ENTRY(
                 10, PlantedBugsTest::restarts, PlantedBugs::snapshotWithoutItsLastEntry),
@@ -188,7 +199,11 @@ class PlantedBugsTest {
                 10, PlantedBugsTest::restarts, PlantedBugs::appliedTwiceAfterRestart),
         DISK_THAT_LIES(20, FaultMix::allFaults, PlantedBugs::diskThatLies),
         RELOCATED_PAYLOADS_SOMETIMES_LOST(
-                10, 1, FaultMix::allFaults, PlantedBugs::relocatedPayloadsSometimesLost, PayloadWorkload::new);
+                10,
+                1,
+                FaultMix::allFaults,
+                PlantedBugs::relocatedPayloadsSometimesLost,
+                PayloadWorkload::new);
 
         final int seeds;
         final int nodes;
@@ -242,7 +257,8 @@ class PlantedBugsTest {
 
     private static void assertPassesWithout(Bug bug, int failedSeed) {
         for (int seed = LONG ? 1 : failedSeed; seed <= failedSeed; seed++) {
-            KernelSimulation.run(seed, bug.nodes, bug.mix.get(), bug.workload.get(), PlantedBug.NONE);
+            KernelSimulation.run(
+                    seed, bug.nodes, bug.mix.get(), bug.workload.get(), PlantedBug.NONE);
         }
     }
 }

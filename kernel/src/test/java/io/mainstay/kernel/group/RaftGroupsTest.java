@@ -53,7 +53,8 @@ class RaftGroupsTest {
                         id -> {
                             ProbeMachine machine = new ProbeMachine();
                             machines.add(machine);
-                            return List.of(supportsFrozenState ? new FreezingMachine(machine) : machine);
+                            return List.of(
+                                    supportsFrozenState ? new FreezingMachine(machine) : machine);
                         });
         groups.start();
         assertThat(groups.awaitReady(Duration.ofSeconds(60))).isTrue();

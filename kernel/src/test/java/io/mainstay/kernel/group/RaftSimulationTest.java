@@ -244,7 +244,8 @@ class RaftSimulationTest {
     @Test
     void theSameSeedIsTheSameRunInEveryJvm() throws Exception {
         long trace =
-                KernelSimulation.run(7, 3, FaultMix.allFaults(), new LedgerWorkload(), PlantedBug.NONE)
+                KernelSimulation.run(
+                                7, 3, FaultMix.allFaults(), new LedgerWorkload(), PlantedBug.NONE)
                         .trace();
         for (int i = 0; i < 2; i++) {
             assertThat(inAnotherJvm("7")).isEqualTo(Long.toString(trace));

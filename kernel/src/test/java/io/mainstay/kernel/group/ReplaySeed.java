@@ -8,7 +8,12 @@ final class ReplaySeed {
     public static void main(String[] args) {
         long seed = Long.parseLong(args[0]);
         System.out.println(
-                KernelSimulation.run(seed, 3, FaultMix.allFaults(), new LedgerWorkload(), PlantedBug.NONE)
+                KernelSimulation.run(
+                                seed,
+                                3,
+                                FaultMix.allFaults(),
+                                new LedgerWorkload(),
+                                PlantedBug.NONE)
                         .trace());
     }
 }

@@ -100,7 +100,8 @@ final class SimClients {
                         }
                         if (large != null && outcome instanceof ProposalOutcome.Applied) {
                             checker.counts.large++;
-                            checker.counts.largeForwarded += member.group(group).isActiveLeader() ? 0 : 1;
+                            checker.counts.largeForwarded +=
+                                    member.group(group).isActiveLeader() ? 0 : 1;
                         }
                         onOutcome(member, level, names, outcome, applied);
                     }
@@ -130,7 +131,8 @@ final class SimClients {
         return proposal;
     }
 
-    private Proposal large(SimWorkload.Large large, Proposal.Completion completion, List<Long> names) {
+    private Proposal large(
+            SimWorkload.Large large, Proposal.Completion completion, List<Long> names) {
         nextNumber++;
         SimWorkload.Command head = large.head();
         boolean isBody = head.bytes().hasRemaining();
@@ -165,7 +167,8 @@ final class SimClients {
             }
             case ProposalOutcome.Rejected refused -> {
                 checker.onRejected(group, names);
-                if (refused.reason() == ProposalOutcome.Reason.NOT_LEADER && member.id == assumedLeader) {
+                if (refused.reason() == ProposalOutcome.Reason.NOT_LEADER
+                        && member.id == assumedLeader) {
                     assumedLeader = 1 + random.nextInt(simulation.nodes);
                 }
             }
@@ -193,7 +196,8 @@ final class SimClients {
                             SimChecker.require(
                                     open.remove(asked), "group %d: a read answered twice", group);
                             if (asked.lives()) {
-                                checker.onReadServed(member.id, group, floor, member.publishedOffsets[group]);
+                                checker.onReadServed(
+                                        member.id, group, floor, member.publishedOffsets[group]);
                             }
                         },
                         failed ->
@@ -212,7 +216,8 @@ final class SimClients {
         }
         long end = checker.acknowledged(group);
         for (int node = 1; node <= simulation.nodes; node++) {
-            if (!simulation.nodeLoss.isLost(node) && simulation.node(node).publishedOffsets[group] < end) {
+            if (!simulation.nodeLoss.isLost(node)
+                    && simulation.node(node).publishedOffsets[group] < end) {
                 return false;
             }
         }

@@ -1,7 +1,6 @@
 package io.mainstay.kernel.group;
 
 import io.mainstay.kernel.group.engine.GroupClock;
-
 import io.mainstay.platform.Clock;
 
 /// The clock of one replica of a group, which reports its timestamps to the [SimChecker].

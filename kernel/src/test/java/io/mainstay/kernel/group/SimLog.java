@@ -2,7 +2,6 @@ package io.mainstay.kernel.group;
 
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.snapshot.SnapshotStore;
-
 import io.mainstay.kernel.journal.Journal;
 
 import org.apache.kafka.common.record.internal.Records;

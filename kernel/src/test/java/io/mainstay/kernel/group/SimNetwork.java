@@ -202,7 +202,8 @@ final class SimNetwork {
     private boolean send(int from, int to, ByteBuffer frame) {
         checkVersion(to, frame);
         SimNode target = members.get(to - 1);
-        if (partitioned[from][to] && detected[from][to] || !target.up && target.incarnation % 2 == 0) {
+        if (partitioned[from][to] && detected[from][to]
+                || !target.up && target.incarnation % 2 == 0) {
             return false;
         }
         sent.add(new Sent(from, to, frame));
@@ -250,7 +251,8 @@ final class SimNetwork {
         scheduler.schedule(
                 (long) (ms * SimScheduler.MS),
                 () -> {
-                    if (!partitioned[from][target.id] && disconnects[from][target.id] == connection) {
+                    if (!partitioned[from][target.id]
+                            && disconnects[from][target.id] == connection) {
                         target.receive(from, frame.duplicate());
                     }
                 });
@@ -288,7 +290,8 @@ final class SimNetwork {
     }
 
     private void notifyDisconnected(int node, int other) {
-        scheduler.schedule(random.nextInt(1_000_000), () -> members.get(node - 1).onDisconnected(other));
+        scheduler.schedule(
+                random.nextInt(1_000_000), () -> members.get(node - 1).onDisconnected(other));
     }
 
     /// Makes connection attempts to a node whose process has died fail as refused.
@@ -298,7 +301,9 @@ final class SimNetwork {
                 scheduler.schedule(
                         (1 + random.nextInt(60)) * SimScheduler.MS,
                         () -> {
-                            if (!dead.up && !partitioned[other.id][dead.id] && !partitioned[dead.id][other.id]) {
+                            if (!dead.up
+                                    && !partitioned[other.id][dead.id]
+                                    && !partitioned[dead.id][other.id]) {
                                 other.onConnectionRefused(dead.id);
                             }
                         });

@@ -7,6 +7,7 @@ import io.mainstay.kernel.group.engine.GroupClock;
 import io.mainstay.kernel.group.engine.GroupEngine;
 import io.mainstay.kernel.group.engine.GroupWiring;
 import io.mainstay.kernel.group.engine.InitialVoters;
+import io.mainstay.kernel.group.engine.InitialVoters.Voter;
 import io.mainstay.kernel.group.engine.LocalGroup;
 import io.mainstay.kernel.group.log.BatchRef;
 import io.mainstay.kernel.group.log.JournalRaftLog;
@@ -16,8 +17,6 @@ import io.mainstay.kernel.group.snapshot.SnapshotStore;
 import io.mainstay.kernel.group.transport.BulkLink;
 import io.mainstay.kernel.group.transport.HoldRules;
 import io.mainstay.kernel.group.transport.PeerLink;
-
-import io.mainstay.kernel.group.engine.InitialVoters.Voter;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
@@ -143,7 +142,8 @@ public final class SimNode {
                             "simulated",
                             new Uuid(77, id),
                             plant.joins(
-                                    simulation.mix.bootstrapNodes > 0 && id > simulation.mix.bootstrapNodes))
+                                    simulation.mix.bootstrapNodes > 0
+                                            && id > simulation.mix.bootstrapNodes))
                     .write(disk);
         }
         Platform platform =
@@ -535,7 +535,9 @@ public final class SimNode {
 
         @Override
         public InitialVoters initialVoters(NodeIdentity identity) {
-            return simulation.mix.bootstrapNodes > 0 ? InitialVoters.soleVoter(identity) : voters(simulation.nodes);
+            return simulation.mix.bootstrapNodes > 0
+                    ? InitialVoters.soleVoter(identity)
+                    : voters(simulation.nodes);
         }
 
         @Override

@@ -44,7 +44,11 @@ public final class SimulationRunner {
 
     /// Like the overload above, but starts at seed `first` and wraps around.
     public static @Nullable String firstFailure(
-            int first, int seeds, int nodes, Supplier<FaultMix> mix, Supplier<SimWorkload> workload) {
+            int first,
+            int seeds,
+            int nodes,
+            Supplier<FaultMix> mix,
+            Supplier<SimWorkload> workload) {
         for (int tried = 0; tried < seeds; tried++) {
             int seed = 1 + (first - 1 + tried) % seeds;
             try {

@@ -5,7 +5,6 @@ import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.payload.PayloadCache;
 import io.mainstay.kernel.group.snapshot.SnapshotStore;
 import io.mainstay.kernel.group.transport.PeerLink;
-
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
@@ -165,7 +164,10 @@ public final class SteppedNode {
 
     /// Creates a proposal whose second completion would fail the test that checks the first.
     public static Proposal proposal(
-            Durability durability, CompletableFuture<ProposalOutcome> told, long value, int padding) {
+            Durability durability,
+            CompletableFuture<ProposalOutcome> told,
+            long value,
+            int padding) {
         Proposal proposal =
                 new Proposal(
                         durability,
@@ -179,7 +181,8 @@ public final class SteppedNode {
     }
 
     /// Proposes a command for the group's [PayloadMachine].
-    public CompletableFuture<ProposalOutcome> proposeToPayloadMachine(int group, ByteBuffer command) {
+    public CompletableFuture<ProposalOutcome> proposeToPayloadMachine(
+            int group, ByteBuffer command) {
         CompletableFuture<ProposalOutcome> told = new CompletableFuture<>();
         Proposal proposal = new Proposal(Durability.QUORUM_FSYNC, told::complete);
         proposal.add(MachineId.QUEUES, 1, command);

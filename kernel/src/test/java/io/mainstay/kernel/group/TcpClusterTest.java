@@ -1,12 +1,11 @@
 package io.mainstay.kernel.group;
 
-import io.mainstay.kernel.directory.NodeIdentity;
-import io.mainstay.kernel.group.engine.GroupWiring;
-import io.mainstay.kernel.group.engine.InitialVoters;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mainstay.kernel.directory.NodeIdentity;
+import io.mainstay.kernel.group.engine.GroupWiring;
+import io.mainstay.kernel.group.engine.InitialVoters;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.kernel.peer.TcpPeerLink;
@@ -187,7 +186,10 @@ class TcpClusterTest {
         new SplittableRandom(1).nextBytes(command);
         CommandBatcher<Object> batcher =
                 new CommandBatcher<>(
-                        follower.groups.group(1), MachineId.PROBE, 1 << 20, new PassThroughFailures());
+                        follower.groups.group(1),
+                        MachineId.PROBE,
+                        1 << 20,
+                        new PassThroughFailures());
         await().atMost(LONG)
                 .until(
                         () -> {
@@ -203,7 +205,8 @@ class TcpClusterTest {
         }
     }
 
-    private static final class PassThroughFailures implements CommandBatcher.FailureReplyFactory<Object> {
+    private static final class PassThroughFailures
+            implements CommandBatcher.FailureReplyFactory<Object> {
         @Override
         public Object rejected(ProposalOutcome.Rejected refused) {
             return refused;

@@ -30,7 +30,8 @@ final class FailingDevice implements AutoCloseable {
         FailingDevice device = new FailingDevice(directory);
         Files.createDirectory(device.store);
         Files.createDirectory(device.mounted);
-        device.runOrSkip("mount", "-t", "tmpfs", "-o", "size=" + STORE_MIB + "m", "none", device.store);
+        device.runOrSkip(
+                "mount", "-t", "tmpfs", "-o", "size=" + STORE_MIB + "m", "none", device.store);
         try {
             device.runOrSkip("truncate", "-s", "64M", device.image);
             // No ext4 journal, so that only file data blocks fail.

@@ -90,7 +90,9 @@ class JournalCorruptionTest {
             for (int length = 0; length < SEGMENT_BYTES; length += 1 + length / 3) {
                 SimDisk corrupt = fixture.disk.copy();
                 corrupt.replace(name, Arrays.copyOf(whole, length));
-                assertThat(isReported(fixture, corrupt)).describedAs("%d of %s", length, name).isTrue();
+                assertThat(isReported(fixture, corrupt))
+                        .describedAs("%d of %s", length, name)
+                        .isTrue();
             }
         }
     }
@@ -109,7 +111,9 @@ class JournalCorruptionTest {
             corrupt.replace(fileOf(position), bytes);
             boolean isUnused = isUnused(fixture, position);
             if (position < mark && !isUnused) {
-                assertThat(isReported(fixture, corrupt)).describedAs("bit at %d", position).isTrue();
+                assertThat(isReported(fixture, corrupt))
+                        .describedAs("bit at %d", position)
+                        .isTrue();
             } else if (!isUnused || position >= mark) {
                 isReported(fixture, corrupt);
             }

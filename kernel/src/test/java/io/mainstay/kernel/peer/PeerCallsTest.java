@@ -87,7 +87,8 @@ class PeerCallsTest {
         return response.toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
-    private static PeerCallException failure(CompletionStage<ByteBuffer> response) throws Exception {
+    private static PeerCallException failure(CompletionStage<ByteBuffer> response)
+            throws Exception {
         try {
             get(response);
             throw new AssertionError("it was answered");

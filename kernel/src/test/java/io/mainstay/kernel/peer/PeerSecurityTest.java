@@ -159,7 +159,8 @@ class PeerSecurityTest {
                                     : CompletableFuture.failedFuture(new IOException("no"));
                         });
         byte[] print = ca.fingerprint();
-        assertThat(JoinClient.call(ofOne, print, bytes("please"), LONG)).isEqualTo(bytes("welcome"));
+        assertThat(JoinClient.call(ofOne, print, bytes("please"), LONG))
+                .isEqualTo(bytes("welcome"));
         assertThatThrownBy(() -> JoinClient.call(ofOne, print, bytes("now"), LONG))
                 .isInstanceOf(PeerCallException.class)
                 .hasMessage("no");

@@ -32,7 +32,9 @@ class RaftEventLoopTest {
         try (RaftEventLoop loop = new RaftEventLoop(new SystemThreads())) {
             loop.runDriver(
                     () -> {
-                        for (seen.set(asked.get()); seen.get() < ITERATIONS; seen.set(asked.get())) {
+                        for (seen.set(asked.get());
+                                seen.get() < ITERATIONS;
+                                seen.set(asked.get())) {
                             loop.poll(TimeUnit.HOURS.toNanos(1));
                         }
                         left.complete(seen.get());

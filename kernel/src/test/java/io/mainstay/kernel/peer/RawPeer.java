@@ -52,7 +52,8 @@ final class RawPeer implements AutoCloseable {
     /// Accepts the next raft lane connection, and responds to its hello as the called node.
     ///
     /// @param reads the message versions that this node supports
-    static RawPeer acceptHandshake(ServerSocket server, int from, MessageVersions reads) throws IOException {
+    static RawPeer acceptHandshake(ServerSocket server, int from, MessageVersions reads)
+            throws IOException {
         while (true) {
             RawPeer peer = new RawPeer(server.accept());
             try {

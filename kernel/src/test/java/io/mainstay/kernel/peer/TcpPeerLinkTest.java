@@ -75,11 +75,14 @@ class TcpPeerLinkTest {
         return listen(node, port, receiver, HostResolver.SYSTEM);
     }
 
-    private TcpPeerLink listen(int node, int port, RecordingReceiver receiver, HostResolver resolver) throws IOException {
+    private TcpPeerLink listen(
+            int node, int port, RecordingReceiver receiver, HostResolver resolver)
+            throws IOException {
         return listen(node, port, receiver, new TcpPeerLink(threads, resolver, LIMITS));
     }
 
-    private TcpPeerLink listen(int node, int port, RecordingReceiver receiver, TcpPeerLink link) throws IOException {
+    private TcpPeerLink listen(int node, int port, RecordingReceiver receiver, TcpPeerLink link)
+            throws IOException {
         links.add(link);
         link.start(node, RawPeer.CLUSTER, receiver);
         addresses.put(link, link.listen(loopback(port)));
@@ -157,7 +160,8 @@ class TcpPeerLinkTest {
             server.bind(loopback(0));
             one.connect(Map.of(2, loopback(server.getLocalPort())));
             for (int i = 0; i < 2; i++) {
-                try (RawPeer silent = RawPeer.acceptHandshake(server, 2, MessageVersions.SUPPORTED)) {
+                try (RawPeer silent =
+                        RawPeer.acceptHandshake(server, 2, MessageVersions.SUPPORTED)) {
                     assertThat(silent.receive().readableBytes()).as("a question for life").isZero();
                     silent.awaitClose();
                 }
@@ -179,7 +183,8 @@ class TcpPeerLinkTest {
             server.bind(loopback(0));
             one.connect(Map.of(2, addresses.get(two), 3, loopback(server.getLocalPort())));
             for (int i = 0; i < 2; i++) {
-                try (RawPeer silent = RawPeer.acceptHandshake(server, 3, MessageVersions.SUPPORTED)) {
+                try (RawPeer silent =
+                        RawPeer.acceptHandshake(server, 3, MessageVersions.SUPPORTED)) {
                     silent.awaitClose();
                 }
             }
@@ -369,7 +374,8 @@ class TcpPeerLinkTest {
         RecordingReceiver receiver = new RecordingReceiver();
         PeerLimits patient =
                 new PeerLimits(1 << 20, 2 << 20, 1 << 10, 10, 4, LONG, LONG, LONG, LONG, LONG);
-        TcpPeerLink two = listen(2, 0, receiver, new TcpPeerLink(threads, HostResolver.SYSTEM, patient));
+        TcpPeerLink two =
+                listen(2, 0, receiver, new TcpPeerLink(threads, HostResolver.SYSTEM, patient));
         two.connect(Map.of(1, loopback(1)));
         List<RawPeer> kept = new ArrayList<>();
         for (int i = 0; i < patient.maxConnections(); i++) {

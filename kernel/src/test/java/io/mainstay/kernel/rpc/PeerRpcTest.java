@@ -99,7 +99,11 @@ class PeerRpcTest {
     /// Simulates requests from another release.
     @Test
     void unknownOrMalformedRequestFailsImmediately() {
-        of(1).call(2, new RpcMethod<>(901, RpcMethod.DEFAULT_TIMEOUT_MS, TEXT, TEXT), "new", received::add);
+        of(1).call(
+                        2,
+                        new RpcMethod<>(901, RpcMethod.DEFAULT_TIMEOUT_MS, TEXT, TEXT),
+                        "new",
+                        received::add);
         of(1).call(2, ECHO, "unreadable", received::add);
         of(2).serve(ECHO, (_, _, done) -> done.accept("an unreadable answer"));
         of(1).call(2, ECHO, "and back", received::add);

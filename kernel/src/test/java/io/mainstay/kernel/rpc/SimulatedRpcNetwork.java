@@ -52,7 +52,9 @@ public final class SimulatedRpcNetwork {
         @Override
         public CompletionStage<ByteBuffer> call(int to, ByteBuffer request, Duration timeout) {
             CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
-            host.schedule(timeout.toNanos(), () -> response.completeExceptionally(new TimeoutException()));
+            host.schedule(
+                    timeout.toNanos(),
+                    () -> response.completeExceptionally(new TimeoutException()));
             Link target = links.get(to);
             if (target == null || target.handler == null || host.random().nextDouble() < LOSS) {
                 return response;
@@ -70,8 +72,9 @@ public final class SimulatedRpcNetwork {
                                                                     host.schedule(
                                                                             delay(),
                                                                             () ->
-                                                                                    response.complete(
-                                                                                            said)))));
+                                                                                    response
+                                                                                            .complete(
+                                                                                                    said)))));
             return response;
         }
 

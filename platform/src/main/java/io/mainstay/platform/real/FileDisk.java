@@ -77,7 +77,10 @@ public final class FileDisk implements Disk {
             try {
                 Files.setPosixFilePermissions(path, OWNER_ONLY);
             } catch (FileSystemException notOwner) {
-                LOG.debug("Cannot restrict the permissions of {}; it stays readable by other users", path, notOwner);
+                LOG.debug(
+                        "Cannot restrict the permissions of {}; it stays readable by other users",
+                        path,
+                        notOwner);
             }
         }
     }
@@ -186,7 +189,8 @@ public final class FileDisk implements Disk {
     }
 
     /// @param path the path at the time the file was opened
-    private record ChannelFile(Path path, FileChannel channel, PageCacheProbe pages) implements File {
+    private record ChannelFile(Path path, FileChannel channel, PageCacheProbe pages)
+            implements File {
 
         ChannelFile(Path path, FileChannel channel) {
             this(path, channel, new PageCacheProbe(channel));

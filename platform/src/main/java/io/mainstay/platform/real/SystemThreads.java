@@ -22,7 +22,8 @@ public final class SystemThreads implements Threads {
 
     @Override
     public Handle startVirtual(String name, Runnable body) {
-        return new ThreadHandle(Thread.ofVirtual().name(name).start(logFailures(name, body)), () -> {});
+        return new ThreadHandle(
+                Thread.ofVirtual().name(name).start(logFailures(name, body)), () -> {});
     }
 
     private static Thread platformThread(String name, Runnable body) {
@@ -44,7 +45,8 @@ public final class SystemThreads implements Threads {
     @Override
     public Ticker every(String name, Duration period, Duration idle, BooleanSupplier work) {
         PeriodicTask periodic = new PeriodicTask(name, period, idle, work);
-        return new TickerHandle(new ThreadHandle(platformThread(name, periodic), periodic::stop), periodic);
+        return new TickerHandle(
+                new ThreadHandle(platformThread(name, periodic), periodic::stop), periodic);
     }
 
     private record TickerHandle(ThreadHandle started, PeriodicTask periodic) implements Ticker {

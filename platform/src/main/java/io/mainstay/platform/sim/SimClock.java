@@ -28,7 +28,8 @@ public final class SimClock implements Clock {
     /// Advances both the wall clock and monotonic time. `time` must not be negative.
     public synchronized void advance(Duration time) {
         if (time.isNegative()) {
-            throw new IllegalArgumentException("cannot advance the clock by a negative duration: " + time);
+            throw new IllegalArgumentException(
+                    "cannot advance the clock by a negative duration: " + time);
         }
         nanoTime += time.toNanos();
     }

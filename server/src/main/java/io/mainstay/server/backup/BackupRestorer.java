@@ -1,9 +1,9 @@
 package io.mainstay.server.backup;
 
 import io.mainstay.common.Check;
-import io.mainstay.common.backup.BackupHeader;
 import io.mainstay.common.backup.BackupFrame;
 import io.mainstay.common.backup.BackupFrameReader;
+import io.mainstay.common.backup.BackupHeader;
 import io.mainstay.kernel.directory.ForceNewCluster;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftGroupsConfig;
@@ -91,7 +91,8 @@ public final class BackupRestorer {
         return header;
     }
 
-    private static BackupHeader readHeader(BackupFrameReader frames, String name) throws IOException {
+    private static BackupHeader readHeader(BackupFrameReader frames, String name)
+            throws IOException {
         BackupFrame first = frames.next();
         if (first.type() != BackupFrame.Type.HEAD) {
             throw new IOException(name + " does not start with a backup header");
@@ -113,7 +114,8 @@ public final class BackupRestorer {
         try (Closeable lock = platform.disk().tryLock("lock")) {
             if (lock == null) {
                 throw new IOException(
-                        "Data directory %s is in use by a node or another restore".formatted(directory));
+                        "Data directory %s is in use by a node or another restore"
+                                .formatted(directory));
             }
             clear(directory);
             long free = platform.disk().usableBytes();
@@ -143,7 +145,8 @@ public final class BackupRestorer {
             return;
         }
         try (Stream<Path> entries = Files.list(directory)) {
-            if (entries.anyMatch(each -> !IGNORED_ENTRIES.contains(each.getFileName().toString()))) {
+            if (entries.anyMatch(
+                    each -> !IGNORED_ENTRIES.contains(each.getFileName().toString()))) {
                 throw new IOException(
                         "%s is not empty, and a restore never overwrites files: choose an empty directory with --data"
                                 .formatted(directory));
@@ -159,7 +162,9 @@ public final class BackupRestorer {
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path each : files.sorted(Comparator.reverseOrder()).toList()) {
                 String top = directory.relativize(each).toString().split("/")[0];
-                if (!top.isEmpty() && !IGNORED_ENTRIES.contains(top) && !top.equals(UNFINISHED_MARKER)) {
+                if (!top.isEmpty()
+                        && !IGNORED_ENTRIES.contains(top)
+                        && !top.equals(UNFINISHED_MARKER)) {
                     Files.delete(each);
                 }
             }
@@ -209,11 +214,14 @@ public final class BackupRestorer {
     }
 
     private void restoreFrames() throws IOException {
-        for (BackupFrame frame = frames.next(); frame.type() != BackupFrame.Type.END; frame = frames.next()) {
+        for (BackupFrame frame = frames.next();
+                frame.type() != BackupFrame.Type.END;
+                frame = frames.next()) {
             switch (frame.type()) {
                 case FILE -> writeFileChunk(frame.payload());
                 case RECORD -> appendRecord(frame.payload());
-                case HEAD, END, FAILED -> throw new IOException("The backup contains a second header");
+                case HEAD, END, FAILED ->
+                        throw new IOException("The backup contains a second header");
             }
         }
         journal().flush();

@@ -49,7 +49,8 @@ public final class BackupScheduler implements AutoCloseable {
     private static final Duration RETRY_DELAY = Duration.ofMinutes(10);
     private static final String PARTIAL_SUFFIX = ".part";
     private static final int BUFFER_BYTES = 1 << 20;
-    private static final DateTimeFormatter TIMESTAMP_FORMAT = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmssX");
+    private static final DateTimeFormatter TIMESTAMP_FORMAT =
+            DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmssX");
 
     /// @param directory the backup directory; created if missing
     /// @param hours the hours of the day at which a backup is due, 0 to 23, in `zone`
@@ -161,7 +162,10 @@ public final class BackupScheduler implements AutoCloseable {
             }
             Path target =
                     plan.directory()
-                            .resolve(prefix + TIMESTAMP_FORMAT.format(now.atZone(ZoneOffset.UTC)) + ".backup");
+                            .resolve(
+                                    prefix
+                                            + TIMESTAMP_FORMAT.format(now.atZone(ZoneOffset.UTC))
+                                            + ".backup");
             Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
             // The rename must be durable before older backups are deleted.
             Directories.syncParent(target);

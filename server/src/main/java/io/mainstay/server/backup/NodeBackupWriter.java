@@ -1,12 +1,12 @@
 package io.mainstay.server.backup;
 
-import io.mainstay.common.backup.BackupHeader;
 import io.mainstay.common.backup.BackupFrame;
 import io.mainstay.common.backup.BackupFrameWriter;
+import io.mainstay.common.backup.BackupHeader;
 import io.mainstay.head.base.NodeBackup;
-import io.mainstay.kernel.group.engine.SnapshotLoadPolicy;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.group.engine.SnapshotLoadPolicy;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.RecordType;
 import io.mainstay.platform.Platform;

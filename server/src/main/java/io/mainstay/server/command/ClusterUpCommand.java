@@ -2,8 +2,8 @@ package io.mainstay.server.command;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 import io.mainstay.platform.real.Directories;
 
@@ -103,7 +103,8 @@ public final class ClusterUpCommand implements Callable<Integer> {
     /// nodes afterwards.
     private static void start(List<LocalNodeProcess> all) throws IOException, InterruptedException {
         LocalNodeProcess first = all.getFirst();
-        List<LocalNodeProcess> existing = new ArrayList<>(all.stream().filter(LocalNodeProcess::isExistingMember).toList());
+        List<LocalNodeProcess> existing =
+                new ArrayList<>(all.stream().filter(LocalNodeProcess::isExistingMember).toList());
         if (!existing.contains(first)) {
             existing.addFirst(first);
         }
@@ -121,7 +122,8 @@ public final class ClusterUpCommand implements Callable<Integer> {
         }
     }
 
-    private static List<String> joinArguments(LocalNodeProcess inviter) throws InterruptedException {
+    private static List<String> joinArguments(LocalNodeProcess inviter)
+            throws InterruptedException {
         Object response = invite(inviter.client());
         return List.of(
                 "--join",

@@ -53,12 +53,15 @@ public final class CompletionCommand implements Runnable {
     @Override
     public void run() {
         if (!shell.equals("bash") && !shell.equals("zsh")) {
-            throw new CliException(ExitCode.USAGE, "\"" + shell + "\" is not a supported shell: use bash or zsh");
+            throw new CliException(
+                    ExitCode.USAGE, "\"" + shell + "\" is not a supported shell: use bash or zsh");
         }
         if (spec != null) {
             spec.commandLine()
                     .getOut()
-                    .print(AutoComplete.bash("mainstay", spec.root().commandLine()) + NAME_COMPLETION);
+                    .print(
+                            AutoComplete.bash("mainstay", spec.root().commandLine())
+                                    + NAME_COMPLETION);
             spec.commandLine().getOut().flush();
         }
     }

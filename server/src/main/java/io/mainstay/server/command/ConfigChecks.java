@@ -33,7 +33,12 @@ final class ConfigChecks {
             if (head.isEnabled(config.values())) {
                 head.ports().stream()
                         .filter(port -> port.isEnabled(config.values()))
-                        .map(port -> checkPort(port.id(), config.bind(), port.port(config.values())))
+                        .map(
+                                port ->
+                                        checkPort(
+                                                port.id(),
+                                                config.bind(),
+                                                port.port(config.values())))
                         .forEach(findings::add);
             }
         }
@@ -67,7 +72,11 @@ final class ConfigChecks {
                                         "tls",
                                         problem,
                                         "Provide a PEM certificate and its PKCS #8 key, both readable by this user."))
-                .orElseGet(() -> TlsFileValidator.certificateExpiry(tls).map(expiry -> checkExpiry(expiry, now)).orElse(TLS_ON));
+                .orElseGet(
+                        () ->
+                                TlsFileValidator.certificateExpiry(tls)
+                                        .map(expiry -> checkExpiry(expiry, now))
+                                        .orElse(TLS_ON));
     }
 
     static DoctorFinding checkExpiry(Instant expiry, Instant now) {

@@ -4,8 +4,8 @@ import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 import io.mainstay.common.setting.Setting;
-import io.mainstay.server.config.ResolvedConfig.Value;
 import io.mainstay.server.config.ConfigOrigin.Layer;
+import io.mainstay.server.config.ResolvedConfig.Value;
 import io.mainstay.server.config.SettingsCatalog;
 
 import org.jspecify.annotations.Nullable;
@@ -78,7 +78,10 @@ public final class ConfigCommand {
 
         @Override
         public void run() {
-            TextTable table = origin ? new TextTable("key", "value", "origin") : new TextTable("key", "value");
+            TextTable table =
+                    origin
+                            ? new TextTable("key", "value", "origin")
+                            : new TextTable("key", "value");
             for (Value value : options.resolve().all()) {
                 if (!effective && value.origin().layer() == Layer.DEFAULT) {
                     continue;

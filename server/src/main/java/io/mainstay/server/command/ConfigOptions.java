@@ -4,8 +4,8 @@ import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.server.config.ConfigException;
 import io.mainstay.server.config.ConfigLoader;
-import io.mainstay.server.config.ResolvedConfig;
 import io.mainstay.server.config.NodeConfig;
+import io.mainstay.server.config.ResolvedConfig;
 
 import org.jspecify.annotations.Nullable;
 

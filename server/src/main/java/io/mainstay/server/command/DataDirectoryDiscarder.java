@@ -83,7 +83,8 @@ final class DataDirectoryDiscarder {
                                 return !name.equals(LOCK)
                                         && !name.equals(LOST_AND_FOUND)
                                         && !name.equals(ClusterDirectory.REMOVED)
-                                        && !name.startsWith(DataDirectoryValidator.DISCARDED_PREFIX);
+                                        && !name.startsWith(
+                                                DataDirectoryValidator.DISCARDED_PREFIX);
                             })
                     .toList();
         }

@@ -1,8 +1,8 @@
 package io.mainstay.server.command;
 
 import io.mainstay.cli.AdminCommand.OutputFormat;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 import io.mainstay.server.command.DoctorFinding.Level;
 import io.mainstay.server.config.NodeConfig;
@@ -50,8 +50,7 @@ public final class DoctorCommand implements Callable<Integer> {
     @Option(
             names = "--warm-up",
             hidden = true,
-            description =
-                    "Runs common commands and a node, to record the AOT class cache.")
+            description = "Runs common commands and a node, to record the AOT class cache.")
     private boolean warmUp;
 
     @Option(

@@ -2,8 +2,8 @@ package io.mainstay.server.command;
 
 import io.mainstay.cli.AdminCommand.OutputFormat;
 import io.mainstay.cli.CliException;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 import io.mainstay.kernel.journal.Journal.CorruptJournalException;
 import io.mainstay.kernel.journal.JournalVerifier;
@@ -122,7 +122,9 @@ public final class JournalCommand {
             json.put("cleanStop", report.cleanStop());
             json.put("records", report.records());
             json.put("tailBytes", report.tailBytes());
-            json.put("damages", report.corruptions().stream().map(JournalSubcommand::toJson).toList());
+            json.put(
+                    "damages",
+                    report.corruptions().stream().map(JournalSubcommand::toJson).toList());
             json.put("groups", report.groups().stream().map(JournalSubcommand::toJson).toList());
             return json;
         }
@@ -181,7 +183,8 @@ public final class JournalCommand {
     /// `mainstay journal stats`
     @Command(
             name = "stats",
-            description = "Shows the number of files and records, and the totals of each raft group.",
+            description =
+                    "Shows the number of files and records, and the totals of each raft group.",
             footerHeading = "%nExamples:%n",
             footer = {"  mainstay journal stats --data mainstay-data"})
     static final class Stats extends JournalSubcommand {
@@ -195,9 +198,7 @@ public final class JournalCommand {
                                     report.records(),
                                     report.firstPosition(),
                                     report.end(),
-                                    report.cleanStop()
-                                            ? "clean shutdown"
-                                            : "unclean shutdown"));
+                                    report.cleanStop() ? "clean shutdown" : "unclean shutdown"));
             TextTable table = new TextTable("group", "records", "batches", "bytes", "last offset");
             for (VerifyReport.GroupCount group : report.groups()) {
                 table.row(

@@ -52,7 +52,8 @@ final class LocalNodeProcess {
     ///
     /// @param number the node's number, starting at 1
     /// @param common the settings shared by all nodes
-    static LocalNodeProcess of(Path home, int number, Map<String, String> common) throws IOException {
+    static LocalNodeProcess of(Path home, int number, Map<String, String> common)
+            throws IOException {
         String name = "node-" + number;
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("node.id", name);
@@ -68,7 +69,8 @@ final class LocalNodeProcess {
         }
         settings.put(PEER_PORT, "" + (DEFAULT_PEER_PORT + portOffset));
         settings.putAll(common);
-        LocalNodeProcess node = new LocalNodeProcess(name, home.toAbsolutePath().normalize(), settings);
+        LocalNodeProcess node =
+                new LocalNodeProcess(name, home.toAbsolutePath().normalize(), settings);
         StringBuilder yaml = new StringBuilder();
         settings.forEach(
                 (key, value) ->
@@ -144,7 +146,8 @@ final class LocalNodeProcess {
             }
             Process running = process;
             if (running == null || !running.isAlive()) {
-                throw new IOException(name + " failed to start; see the end of " + log() + " for the reason");
+                throw new IOException(
+                        name + " failed to start; see the end of " + log() + " for the reason");
             }
             TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
         }

@@ -73,7 +73,8 @@ final class MachineChecks {
 
     static DoctorFinding checkClock(Instant now) {
         return now.isAfter(EARLIEST_VALID_TIME)
-                ? DoctorFinding.ok("clock", "the system time is " + now.truncatedTo(ChronoUnit.SECONDS))
+                ? DoctorFinding.ok(
+                        "clock", "the system time is " + now.truncatedTo(ChronoUnit.SECONDS))
                 : DoctorFinding.bad(
                         "clock",
                         "the system time is " + now + ", which is before this program was built",

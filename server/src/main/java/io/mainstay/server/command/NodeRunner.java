@@ -80,7 +80,9 @@ final class NodeRunner {
     void awaitShutdown() throws IOException, InterruptedException {
         StartedNode current = node.get();
         while (current != null) {
-            await(CompletableFuture.anyOf(stopped, current.shutdownRequested(), current.restartRequested()));
+            await(
+                    CompletableFuture.anyOf(
+                            stopped, current.shutdownRequested(), current.restartRequested()));
             if (current.shutdownRequested().isDone()) {
                 throw new CliException(ExitCode.FAILED, current.shutdownRequested().join());
             }

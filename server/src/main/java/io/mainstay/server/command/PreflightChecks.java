@@ -79,7 +79,10 @@ final class PreflightChecks {
 
     private void checkPorts() {
         config.modules().heads().stream()
-                .filter(head -> head.isEnabled(config.values()) && !head.toleratesPortConflict(config.values()))
+                .filter(
+                        head ->
+                                head.isEnabled(config.values())
+                                        && !head.toleratesPortConflict(config.values()))
                 .flatMap(head -> head.ports().stream())
                 .filter(port -> port.isEnabled(config.values()) && port.port(config.values()) != 0)
                 .forEach(port -> checkPort(port.id() + ".port", port.port(config.values())));

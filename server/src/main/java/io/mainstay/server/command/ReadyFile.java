@@ -23,6 +23,9 @@ final class ReadyFile {
         Path temporary = target.resolveSibling(target.getFileName() + ".new");
         Files.writeString(temporary, CliJson.write(addresses) + "\n");
         Files.move(
-                temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+                temporary,
+                target,
+                StandardCopyOption.ATOMIC_MOVE,
+                StandardCopyOption.REPLACE_EXISTING);
     }
 }

@@ -5,8 +5,8 @@ import io.mainstay.cli.ExitCode;
 import io.mainstay.kernel.cluster.ClusterDirectory;
 import io.mainstay.kernel.peer.NodeDisplayNames;
 import io.mainstay.server.config.NodeConfig;
-import io.mainstay.server.node.LoggingSetup;
 import io.mainstay.server.node.ClusterRecovery;
+import io.mainstay.server.node.LoggingSetup;
 import io.mainstay.server.node.RestoreVerifier;
 
 import org.jspecify.annotations.Nullable;
@@ -73,7 +73,8 @@ public final class RecoverCommand implements Callable<Integer> {
                             ExitCode.CONFLICT,
                             "Nothing was changed: %s is still reachable at %s. Start this node so that the two can reconnect, or stop that node first"
                                     .formatted(
-                                            NodeDisplayNames.display(survivor.names(), other.getKey()),
+                                            NodeDisplayNames.display(
+                                                    survivor.names(), other.getKey()),
                                             other.getValue()));
                 }
             }

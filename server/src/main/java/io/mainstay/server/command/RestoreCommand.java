@@ -2,8 +2,8 @@ package io.mainstay.server.command;
 
 import io.mainstay.cli.AdminCommand.OutputFormat;
 import io.mainstay.cli.CliException;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.common.backup.BackupHeader;
 import io.mainstay.server.backup.BackupRestorer;
 import io.mainstay.server.config.NodeConfig;

@@ -50,7 +50,8 @@ public final class StartCommand implements Callable<Integer> {
     @Option(
             names = "--ready-file",
             paramLabel = "FILE",
-            description = "File to which the node writes all its addresses, as one JSON object, when it is ready.")
+            description =
+                    "File to which the node writes all its addresses, as one JSON object, when it is ready.")
     private @Nullable Path readyFile;
 
     @Option(

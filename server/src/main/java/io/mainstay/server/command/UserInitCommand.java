@@ -2,8 +2,8 @@ package io.mainstay.server.command;
 
 import io.mainstay.cli.AdminCommand.OutputFormat;
 import io.mainstay.cli.CliException;
-import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.user.NewPasswordOptions;
 import io.mainstay.kernel.journal.Journal.CorruptJournalException;
 import io.mainstay.server.config.NodeConfig;
@@ -28,8 +28,7 @@ import java.util.concurrent.Callable;
 /// `mainstay user init`: creates the first admin directly in the data directory of a stopped node.
 @Command(
         name = "init",
-        description =
-                "Creates the first user, an admin, in the data directory of a stopped node.",
+        description = "Creates the first user, an admin, in the data directory of a stopped node.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay user init --data /var/lib/mainstay",

@@ -31,7 +31,8 @@ final class WarmUpRun {
             Path directory = Files.createTempDirectory("mainstay-warm-up");
             LoggingSetup.configure(false, "INFO");
             try (StartedNode node = starter.start(temporaryConfig(directory))) {
-                runCommands(root.commandLine(), Objects.requireNonNull(node.addresses().get("http")));
+                runCommands(
+                        root.commandLine(), Objects.requireNonNull(node.addresses().get("http")));
             } finally {
                 deleteRecursively(directory);
             }

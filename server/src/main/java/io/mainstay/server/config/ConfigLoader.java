@@ -1,12 +1,12 @@
 package io.mainstay.server.config;
 
-import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
+import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.kernel.domain.DomainFactory;
-import io.mainstay.server.config.ResolvedConfig.Value;
 import io.mainstay.server.config.ConfigOrigin.Layer;
+import io.mainstay.server.config.ResolvedConfig.Value;
 
 import org.jspecify.annotations.Nullable;
 
@@ -88,13 +88,15 @@ public final class ConfigLoader {
         ConfigLoader loader = new ConfigLoader(settings);
         for (Setting setting : settings.all()) {
             loader.values.put(
-                    setting.key(), new Value(setting, setting.defaultValue(), ConfigOrigin.DEFAULT));
+                    setting.key(),
+                    new Value(setting, setting.defaultValue(), ConfigOrigin.DEFAULT));
         }
         if (file != null) {
             YamlConfigReader.read(file, loader::set, loader.problems);
         }
         loader.applyEnvironment(environment);
-        flags.forEach((key, text) -> loader.set(key, text, new ConfigOrigin(Layer.FLAG, "-X " + key)));
+        flags.forEach(
+                (key, text) -> loader.set(key, text, new ConfigOrigin(Layer.FLAG, "-X " + key)));
         loader.validateCombinations();
         if (!loader.problems.isEmpty()) {
             throw new ConfigException(loader.problems);
@@ -112,7 +114,8 @@ public final class ConfigLoader {
                         variable -> {
                             String name = variable.getKey();
                             ConfigOrigin origin =
-                                    new ConfigOrigin(Layer.ENVIRONMENT, "environment variable " + name);
+                                    new ConfigOrigin(
+                                            Layer.ENVIRONMENT, "environment variable " + name);
                             String key = keys.get(name);
                             if (key == null) {
                                 reportUnknown(

@@ -1,20 +1,19 @@
 package io.mainstay.server.controller;
 
-import io.mainstay.server.health.ClusterStatusCollector;
-import io.mainstay.server.health.ClusterStatusSnapshot;
-import io.mainstay.server.health.RaftGroupReport;
-
 import io.mainstay.cli.VersionCommand;
 import io.mainstay.head.base.ClusterAdmin;
 import io.mainstay.kernel.cluster.AdvertisedPeerAddress;
 import io.mainstay.kernel.cluster.ClusterManager;
-import io.mainstay.kernel.cluster.MetaBootstrap;
-import io.mainstay.kernel.cluster.Impairment;
 import io.mainstay.kernel.cluster.ClusterMember;
+import io.mainstay.kernel.cluster.Impairment;
+import io.mainstay.kernel.cluster.MetaBootstrap;
 import io.mainstay.kernel.cluster.Placement;
 import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.cluster.VoterPlan;
 import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.server.health.ClusterStatusCollector;
+import io.mainstay.server.health.ClusterStatusSnapshot;
+import io.mainstay.server.health.RaftGroupReport;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -87,7 +86,9 @@ public final class ClusterAdminService implements ClusterAdmin {
                                             .toList());
                             fields.put("leads", now.leaderCount(node));
                             fields.put("copies", now.hasDataReplicas(node));
-                            fields.put("queueVotes", new DataReplicaPlacement(now).voterGroupCount(node));
+                            fields.put(
+                                    "queueVotes",
+                                    new DataReplicaPlacement(now).voterGroupCount(node));
                             if (up) {
                                 fields.put("behind", now.lag(node));
                                 fields.put("clockMs", now.clockOffsetsMs().getOrDefault(node, 0L));
@@ -123,7 +124,8 @@ public final class ClusterAdminService implements ClusterAdmin {
         Map<Integer, String> zones = new TreeMap<>();
         cluster.members().byNode().forEach((node, member) -> zones.put(node, member.zone()));
         fields.put("zones", now.zoneMessage(zones));
-        ReplicaMoveProgress progress = ReplicaMoveProgress.of(now, cluster.members().byNode().values());
+        ReplicaMoveProgress progress =
+                ReplicaMoveProgress.of(now, cluster.members().byNode().values());
         fields.put("moving", progress == null ? "" : progress.describe());
         fields.put("movingFrom", progress == null ? 0 : progress.from());
         fields.put("format", placement.placement().level());
@@ -134,7 +136,8 @@ public final class ClusterAdminService implements ClusterAdmin {
 
     @Override
     public CompletionStage<Map<String, Object>> checkSafeToStop(String node) {
-        return collector.collect()
+        return collector
+                .collect()
                 .thenApply(
                         now -> {
                             int nodeId = resolveNodeId(now.names(), node);
@@ -175,7 +178,8 @@ public final class ClusterAdminService implements ClusterAdmin {
         cluster.members().byNode().forEach((nodeId, member) -> names.put(nodeId, member.name()));
         if (names.size() < 2) {
             return CompletableFuture.failedFuture(
-                    new IllegalStateException("The cluster has no other node that could take over leadership."));
+                    new IllegalStateException(
+                            "The cluster has no other node that could take over leadership."));
         }
         return cluster.drain(resolveNodeId(names, node), drained)
                 .thenApply(
@@ -229,9 +233,11 @@ public final class ClusterAdminService implements ClusterAdmin {
                 .thenApply(
                         outcome -> {
                             if (placement.placement().level() < upgrade.to()) {
-                                throw new IllegalStateException("The format level was not raised: " + outcome);
+                                throw new IllegalStateException(
+                                        "The format level was not raised: " + outcome);
                             }
-                            return UpgradePlan.of(placement.placement(), cluster.members()).fields();
+                            return UpgradePlan.of(placement.placement(), cluster.members())
+                                    .fields();
                         });
     }
 
@@ -242,12 +248,17 @@ public final class ClusterAdminService implements ClusterAdmin {
 
     @Override
     public CompletionStage<Map<String, Object>> planRemoval(String node) {
-        return collector.collect()
+        return collector
+                .collect()
                 .thenApply(
                         now -> {
                             int nodeId = resolveNodeId(now.names(), node);
                             NodeRemovalPlan plan =
-                                    NodeRemovalPlan.of(now, nodeId, singleReplicaQueues.apply(nodeId), VoterPlan::voterCount);
+                                    NodeRemovalPlan.of(
+                                            now,
+                                            nodeId,
+                                            singleReplicaQueues.apply(nodeId),
+                                            VoterPlan::voterCount);
                             return Map.of(
                                     "node",
                                     nodeId,
@@ -264,12 +275,17 @@ public final class ClusterAdminService implements ClusterAdmin {
 
     @Override
     public CompletionStage<Map<String, Object>> remove(String node, boolean allowDataLoss) {
-        return collector.collect()
+        return collector
+                .collect()
                 .thenCompose(
                         now -> {
                             int nodeId = resolveNodeId(now.names(), node);
                             NodeRemovalPlan plan =
-                                    NodeRemovalPlan.of(now, nodeId, singleReplicaQueues.apply(nodeId), VoterPlan::voterCount);
+                                    NodeRemovalPlan.of(
+                                            now,
+                                            nodeId,
+                                            singleReplicaQueues.apply(nodeId),
+                                            VoterPlan::voterCount);
                             if (nodeId == groups.nodeId() && now.names().size() > 1) {
                                 throw new IllegalStateException(
                                         "A node cannot remove itself: send the request to another node (--server).");
@@ -279,7 +295,8 @@ public final class ClusterAdminService implements ClusterAdmin {
                             }
                             if (plan.losesData() && !allowDataLoss) {
                                 throw new IllegalStateException(
-                                        NodeRemovalPlan.DATA_LOSS_WARNING + " Pass --lose-data to accept the loss.");
+                                        NodeRemovalPlan.DATA_LOSS_WARNING
+                                                + " Pass --lose-data to accept the loss.");
                             }
                             return cluster.remove(nodeId);
                         })

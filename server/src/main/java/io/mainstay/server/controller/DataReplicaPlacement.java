@@ -1,9 +1,8 @@
 package io.mainstay.server.controller;
 
+import io.mainstay.kernel.cluster.VoterPlan;
 import io.mainstay.server.health.ClusterStatusSnapshot;
 import io.mainstay.server.health.RaftGroupReport;
-
-import io.mainstay.kernel.cluster.VoterPlan;
 
 import java.util.List;
 
@@ -43,6 +42,7 @@ record DataReplicaPlacement(ClusterStatusSnapshot snapshot) {
                                                 && group.voters().stream()
                                                         .allMatch(
                                                                 voter ->
-                                                                        snapshot.isInSync(voter, group)));
+                                                                        snapshot.isInSync(
+                                                                                voter, group)));
     }
 }

@@ -45,7 +45,8 @@ record LeaderBalancer(
 
     /// @param earlier a snapshot taken a few seconds before `now`
     /// @param mayLead whether a node is reachable and not drained
-    static LeaderBalancer of(ClusterStatusSnapshot earlier, ClusterStatusSnapshot now, IntPredicate mayLead) {
+    static LeaderBalancer of(
+            ClusterStatusSnapshot earlier, ClusterStatusSnapshot now, IntPredicate mayLead) {
         Collection<RaftGroupReport> groups = now.groups().values();
         Map<Integer, Long> load = new TreeMap<>();
         for (RaftGroupReport group : groups) {
@@ -58,7 +59,8 @@ record LeaderBalancer(
     }
 
     /// @param load the load in bytes, by group id
-    static LeaderBalancer of(Collection<RaftGroupReport> groups, Map<Integer, Long> load, IntPredicate mayLead) {
+    static LeaderBalancer of(
+            Collection<RaftGroupReport> groups, Map<Integer, Long> load, IntPredicate mayLead) {
         long total = load.values().stream().mapToLong(Long::longValue).sum();
         double fixed = total < MIN_SAMPLE_BYTES ? 1 : FIXED_COST_SHARE;
         Map<Integer, Double> weights = new TreeMap<>();
@@ -119,7 +121,8 @@ record LeaderBalancer(
             double weight = weights.getOrDefault(group.id(), 0.0);
             for (int to : group.voters()) {
                 // The gain is the decrease in the sum of the squared node loads.
-                double loadDifference = nodeLoads.getOrDefault(from, 0.0) - nodeLoads.getOrDefault(to, 0.0);
+                double loadDifference =
+                        nodeLoads.getOrDefault(from, 0.0) - nodeLoads.getOrDefault(to, 0.0);
                 double gain = 2 * weight * (loadDifference - weight) - MOVE_COST * weight;
                 if (from >= 0
                         && to != from

@@ -1,14 +1,13 @@
 package io.mainstay.server.controller;
 
-import io.mainstay.server.health.ClusterStatusSnapshot;
-import io.mainstay.server.health.RaftGroupReport;
-
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.cluster.VoterPlan;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.server.health.ClusterStatusSnapshot;
+import io.mainstay.server.health.RaftGroupReport;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,7 +106,8 @@ public final class LocalReplicaManager {
                         });
     }
 
-    private static ClusterMember.ReplicaPreference preference(Collection<ClusterMember> members, int node) {
+    private static ClusterMember.ReplicaPreference preference(
+            Collection<ClusterMember> members, int node) {
         return members.stream()
                 .filter(member -> member.node() == node)
                 .map(ClusterMember::replicaPreference)
@@ -117,9 +117,13 @@ public final class LocalReplicaManager {
 
     /// Returns for how many consecutive ticks replicas must be missing before this node acquires
     /// them; -1 if none are missing or another node is responsible.
-    static int ticksBeforeAcquiring(ClusterStatusSnapshot now, Collection<ClusterMember> members, int self) {
+    static int ticksBeforeAcquiring(
+            ClusterStatusSnapshot now, Collection<ClusterMember> members, int self) {
         ReplicaMoveProgress progress = ReplicaMoveProgress.of(now, members);
-        if (progress != null && !progress.isTransferComplete() && progress.to() != 0 && progress.to() != self) {
+        if (progress != null
+                && !progress.isTransferComplete()
+                && progress.to() != 0
+                && progress.to() != self) {
             // Nothing is missing: the source keeps its replicas until the target has caught up,
             // however long the target is down.
             return -1;
@@ -133,9 +137,13 @@ public final class LocalReplicaManager {
         List<Integer> candidates =
                 eligible.stream()
                         .filter(node -> !now.hasDataReplicas(node))
-                        .filter(node -> isUnreachable(now, node) || now.capacity(node).acceptsReplicas())
+                        .filter(
+                                node ->
+                                        isUnreachable(now, node)
+                                                || now.capacity(node).acceptsReplicas())
                         .toList();
-        if (isReleaseRequested(members, self) && candidates.stream().allMatch(node -> isUnreachable(now, node))) {
+        if (isReleaseRequested(members, self)
+                && candidates.stream().allMatch(node -> isUnreachable(now, node))) {
             return MIN_WAIT_TICKS + candidates.size() * TICKS_PER_UNREACHABLE_CANDIDATE;
         }
         int position = candidates.indexOf(self);

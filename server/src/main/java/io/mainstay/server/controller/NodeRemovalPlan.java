@@ -63,7 +63,9 @@ public record NodeRemovalPlan(String problem, boolean losesData, List<String> st
                                 votes,
                                 remaining,
                                 voterCount.applyAsInt(remaining),
-                                voterCount.applyAsInt(remaining) == 1 ? "is a voter" : "are voters"));
+                                voterCount.applyAsInt(remaining) == 1
+                                        ? "is a voter"
+                                        : "are voters"));
         if (!singleReplicaQueues.isEmpty()) {
             steps.add(describeLostQueues(singleReplicaQueues));
         }

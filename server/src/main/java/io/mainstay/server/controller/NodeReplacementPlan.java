@@ -1,9 +1,8 @@
 package io.mainstay.server.controller;
 
-import io.mainstay.server.health.ClusterStatusSnapshot;
-
 import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.cluster.VoterPlan;
+import io.mainstay.server.health.ClusterStatusSnapshot;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,11 +18,18 @@ import java.util.stream.Collectors;
 /// @param minRemainingNodes the number of other nodes that must exist before the node is removed
 /// @param steps one message per step
 record NodeReplacementPlan(
-        String problem, boolean needsNewMachine, boolean losesData, int minRemainingNodes, List<String> steps) {
+        String problem,
+        boolean needsNewMachine,
+        boolean losesData,
+        int minRemainingNodes,
+        List<String> steps) {
 
     /// @param singleReplicaQueues the queues that exist only on this node
     static NodeReplacementPlan of(
-            ClusterStatusSnapshot now, Collection<ClusterMember> members, int node, List<String> singleReplicaQueues) {
+            ClusterStatusSnapshot now,
+            Collection<ClusterMember> members,
+            int node,
+            List<String> singleReplicaQueues) {
         String name = now.name(node);
         List<String> leaving =
                 members.stream()
@@ -31,7 +37,9 @@ record NodeReplacementPlan(
                         .map(member -> now.name(member.node()))
                         .toList();
         if (!leaving.isEmpty()) {
-            return rejected("%s is being replaced: wait until that has finished.".formatted(leaving.getFirst()));
+            return rejected(
+                    "%s is being replaced: wait until that has finished."
+                            .formatted(leaving.getFirst()));
         }
         if (now.state() == ClusterStatusSnapshot.State.HALTED) {
             return rejected(now.summary());
@@ -71,7 +79,8 @@ record NodeReplacementPlan(
                                 now.reports().containsKey(node)
                                         ? "Its process exits and cannot be restarted on its data directory."
                                         : "If it restarts, it exits and does not rejoin."));
-        return new NodeReplacementPlan("", needsNewMachine, !singleReplicaQueues.isEmpty(), minRemainingNodes, steps);
+        return new NodeReplacementPlan(
+                "", needsNewMachine, !singleReplicaQueues.isEmpty(), minRemainingNodes, steps);
     }
 
     /// Returns the number of raft groups in which the node is a voter.

@@ -1,10 +1,9 @@
 package io.mainstay.server.controller;
 
-import io.mainstay.server.health.ClusterStatusCollector;
-import io.mainstay.server.health.ClusterStatusSnapshot;
-
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.ClusterMember;
+import io.mainstay.server.health.ClusterStatusCollector;
+import io.mainstay.server.health.ClusterStatusSnapshot;
 
 import java.time.Duration;
 import java.util.Collection;
@@ -29,7 +28,10 @@ final class ReplaceAndRebalanceHandler {
 
     /// @param singleReplicaQueues returns the names of the queues whose only replica is on a given
     ///     node
-    ReplaceAndRebalanceHandler(ClusterManager cluster, ClusterStatusCollector collector, IntFunction<List<String>> singleReplicaQueues) {
+    ReplaceAndRebalanceHandler(
+            ClusterManager cluster,
+            ClusterStatusCollector collector,
+            IntFunction<List<String>> singleReplicaQueues) {
         this.cluster = cluster;
         this.collector = collector;
         this.singleReplicaQueues = singleReplicaQueues;
@@ -40,18 +42,24 @@ final class ReplaceAndRebalanceHandler {
     }
 
     CompletionStage<Map<String, Object>> planReplacement(String node) {
-        return collector.collect()
+        return collector
+                .collect()
                 .thenApply(
                         now -> {
                             int nodeId = ClusterAdminService.resolveNodeId(now.names(), node);
                             return fields(
                                     now,
                                     nodeId,
-                                    NodeReplacementPlan.of(now, members(), nodeId, singleReplicaQueues.apply(nodeId)));
+                                    NodeReplacementPlan.of(
+                                            now,
+                                            members(),
+                                            nodeId,
+                                            singleReplicaQueues.apply(nodeId)));
                         });
     }
 
-    private static Map<String, Object> fields(ClusterStatusSnapshot now, int node, NodeReplacementPlan plan) {
+    private static Map<String, Object> fields(
+            ClusterStatusSnapshot now, int node, NodeReplacementPlan plan) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("node", node);
         fields.put("name", now.names().getOrDefault(node, ""));
@@ -63,8 +71,10 @@ final class ReplaceAndRebalanceHandler {
         return fields;
     }
 
-    CompletionStage<Map<String, Object>> replace(String node, boolean cancel, boolean allowDataLoss) {
-        return collector.collect()
+    CompletionStage<Map<String, Object>> replace(
+            String node, boolean cancel, boolean allowDataLoss) {
+        return collector
+                .collect()
                 .thenCompose(
                         now -> {
                             int nodeId = ClusterAdminService.resolveNodeId(now.names(), node);
@@ -73,13 +83,18 @@ final class ReplaceAndRebalanceHandler {
                                         .thenApply(member -> Map.of("node", nodeId));
                             }
                             NodeReplacementPlan plan =
-                                    NodeReplacementPlan.of(now, members(), nodeId, singleReplicaQueues.apply(nodeId));
+                                    NodeReplacementPlan.of(
+                                            now,
+                                            members(),
+                                            nodeId,
+                                            singleReplicaQueues.apply(nodeId));
                             if (!plan.problem().isEmpty()) {
                                 throw new IllegalStateException(plan.problem());
                             }
                             if (plan.losesData() && !allowDataLoss) {
                                 throw new IllegalStateException(
-                                        NodeRemovalPlan.describeLostQueues(singleReplicaQueues.apply(nodeId))
+                                        NodeRemovalPlan.describeLostQueues(
+                                                        singleReplicaQueues.apply(nodeId))
                                                 + " Pass --lose-data to accept the loss.");
                             }
                             return cluster.replace(nodeId, plan.minRemainingNodes(), allowDataLoss)
@@ -94,19 +109,24 @@ final class ReplaceAndRebalanceHandler {
             Duration sampleTime, boolean roundRobin, boolean dryRun) {
         if (cluster.members().byNode().size() < 2) {
             return CompletableFuture.failedFuture(
-                    new IllegalStateException("The cluster has no other node that could take over leadership."));
+                    new IllegalStateException(
+                            "The cluster has no other node that could take over leadership."));
         }
         if (roundRobin) {
-            return (dryRun ? CompletableFuture.<Void>completedFuture(null) : assignLeaders(Map.of()))
+            return (dryRun
+                            ? CompletableFuture.<Void>completedFuture(null)
+                            : assignLeaders(Map.of()))
                     .thenApply(done -> Map.of("moves", List.of(), "nodes", List.of()));
         }
-        return collector.collectOnce()
+        return collector
+                .collectOnce()
                 .thenCompose(
                         earlier ->
                                 CompletableFuture.supplyAsync(
                                                 collector::collect,
                                                 CompletableFuture.delayedExecutor(
-                                                        sampleTime.toMillis(), TimeUnit.MILLISECONDS))
+                                                        sampleTime.toMillis(),
+                                                        TimeUnit.MILLISECONDS))
                                         .thenCompose(taken -> taken)
                                         .thenCompose(now -> rebalance(earlier, now, dryRun)));
     }
@@ -117,7 +137,10 @@ final class ReplaceAndRebalanceHandler {
             throw new IllegalStateException(now.summary());
         }
         Set<Integer> eligible = new HashSet<>(now.reports().keySet());
-        members().stream().filter(ClusterMember::isDrained).map(ClusterMember::node).forEach(eligible::remove);
+        members().stream()
+                .filter(ClusterMember::isDrained)
+                .map(ClusterMember::node)
+                .forEach(eligible::remove);
         LeaderBalancer balance = LeaderBalancer.of(earlier, now, eligible::contains);
         Map<String, Object> fields = fields(now, balance);
         return dryRun || balance.moves().isEmpty()
@@ -138,7 +161,8 @@ final class ReplaceAndRebalanceHandler {
                 done =
                         done.thenCompose(
                                 before ->
-                                        cluster.setPreferredLeader(member.node(), assigned).thenApply(after -> null));
+                                        cluster.setPreferredLeader(member.node(), assigned)
+                                                .thenApply(after -> null));
             }
         }
         return done;

@@ -1,9 +1,5 @@
 package io.mainstay.server.controller;
 
-import io.mainstay.server.health.ClusterStatusCollector;
-import io.mainstay.server.health.ClusterStatusSnapshot;
-import io.mainstay.server.health.RaftGroupReport;
-
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.cluster.ClusterMembers;
@@ -12,6 +8,9 @@ import io.mainstay.kernel.cluster.VoterPlan;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.server.health.ClusterStatusCollector;
+import io.mainstay.server.health.ClusterStatusSnapshot;
+import io.mainstay.server.health.RaftGroupReport;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,16 +81,15 @@ public final class ReplacementReconciler {
                         && now.groups().values().stream().allMatch(group -> now.leader(group) >= 0);
         if (!allGroupsKnown
                 || NodeReplacementPlan.voterGroupCount(now, member.node()) > 0
-                || !member.allowsDataLoss() && !singleReplicaQueues.apply(member.node()).isEmpty()) {
+                || !member.allowsDataLoss()
+                        && !singleReplicaQueues.apply(member.node()).isEmpty()) {
             return;
         }
         cluster.remove(member.node())
                 .whenComplete(
                         (removed, failure) -> {
                             if (failure == null) {
-                                LOG.info(
-                                        "Removed replaced node {}",
-                                        now.name(member.node()));
+                                LOG.info("Removed replaced node {}", now.name(member.node()));
                             } else {
                                 LOG.warn(
                                         "Cannot remove replaced node {}: {}",

@@ -1,11 +1,10 @@
 package io.mainstay.server.controller;
 
+import io.mainstay.kernel.cluster.ClusterManager;
+import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.server.health.ClusterStatusCollector;
 import io.mainstay.server.health.ClusterStatusSnapshot;
 import io.mainstay.server.health.NodeCapacity;
-
-import io.mainstay.kernel.cluster.ClusterManager;
-import io.mainstay.kernel.cluster.ClusterMember;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -80,7 +79,8 @@ final class ReplicaMoveHandler {
     }
 
     CompletionStage<Map<String, Object>> move(String from, String to) {
-        return collector.collect()
+        return collector
+                .collect()
                 .thenCompose(
                         now -> {
                             ReplicaMovePlan plan = plan(now, from, to);
@@ -93,10 +93,13 @@ final class ReplicaMoveHandler {
                             ReplicaMovePlan.Move move = plan.moves().getFirst();
                             // The order matters: if the second step fails, another node acquires
                             // the replicas.
-                            return cluster.setReplicaPreference(move.from(), ClusterMember.ReplicaPreference.ELSEWHERE)
+                            return cluster.setReplicaPreference(
+                                            move.from(), ClusterMember.ReplicaPreference.ELSEWHERE)
                                     .thenCompose(
                                             source ->
-                                                    cluster.setReplicaPreference(move.to(), ClusterMember.ReplicaPreference.WANTED))
+                                                    cluster.setReplicaPreference(
+                                                            move.to(),
+                                                            ClusterMember.ReplicaPreference.WANTED))
                                     .thenApply(target -> fields(now, plan));
                         });
     }
@@ -104,7 +107,8 @@ final class ReplicaMoveHandler {
     /// Cancels a move: the replicas stay on the source, and the target releases what it has
     /// acquired.
     CompletionStage<Map<String, Object>> cancel(String from) {
-        return collector.collect()
+        return collector
+                .collect()
                 .thenCompose(
                         now -> {
                             int nodeId = ClusterAdminService.resolveNodeId(now.names(), from);
@@ -120,14 +124,16 @@ final class ReplicaMoveHandler {
                                                 + " can be moved back when this move has finished.");
                             }
                             CompletionStage<ClusterMember> reverted =
-                                    cluster.setReplicaPreference(nodeId, ClusterMember.ReplicaPreference.AS_USUAL);
+                                    cluster.setReplicaPreference(
+                                            nodeId, ClusterMember.ReplicaPreference.AS_USUAL);
                             return (progress.to() == 0
                                             ? reverted
                                             : reverted.thenCompose(
                                                     done ->
                                                             cluster.setReplicaPreference(
                                                                     progress.to(),
-                                                                    ClusterMember.ReplicaPreference.ELSEWHERE)))
+                                                                    ClusterMember.ReplicaPreference
+                                                                            .ELSEWHERE)))
                                     .thenApply(after -> Map.of("node", nodeId));
                         });
     }

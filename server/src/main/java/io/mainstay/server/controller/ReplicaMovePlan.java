@@ -1,10 +1,9 @@
 package io.mainstay.server.controller;
 
-import io.mainstay.server.health.ClusterStatusSnapshot;
-import io.mainstay.server.health.NodeCapacity;
-
 import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.cluster.VoterPlan;
+import io.mainstay.server.health.ClusterStatusSnapshot;
+import io.mainstay.server.health.NodeCapacity;
 
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +33,8 @@ record ReplicaMovePlan(String problem, List<Move> moves) {
             return List.of(
                     "%s restarts in its process and acquires replicas of all queues, topics and transactions."
                             .formatted(target),
-                    "Until it has caught up, %s keeps its replicas and remains a voter.".formatted(source),
+                    "Until it has caught up, %s keeps its replicas and remains a voter."
+                            .formatted(source),
                     "Then %s restarts without them: its disk space is freed, and it stays in the cluster. Kafka, dtm and Seata clients use %s instead."
                             .formatted(source, target));
         }
@@ -108,7 +108,8 @@ record ReplicaMovePlan(String problem, List<Move> moves) {
         return best;
     }
 
-    private static String describeReason(ClusterStatusSnapshot now, int from, int to, boolean hasMoreDisk) {
+    private static String describeReason(
+            ClusterStatusSnapshot now, int from, int to, boolean hasMoreDisk) {
         NodeCapacity source = now.capacity(from);
         NodeCapacity target = now.capacity(to);
         return hasMoreDisk
@@ -137,7 +138,8 @@ record ReplicaMovePlan(String problem, List<Move> moves) {
     }
 
     /// Returns the change in the number of zones with replicas that a move causes.
-    private static int countZones(Collection<ClusterMember> members, Set<Integer> hosts, int from, int to) {
+    private static int countZones(
+            Collection<ClusterMember> members, Set<Integer> hosts, int from, int to) {
         Set<Integer> afterMove = new HashSet<>(hosts);
         afterMove.remove(from);
         afterMove.add(to);
@@ -154,7 +156,8 @@ record ReplicaMovePlan(String problem, List<Move> moves) {
     }
 
     /// Validates and plans the move that the operator requested.
-    static ReplicaMovePlan of(ClusterStatusSnapshot now, Collection<ClusterMember> members, int from, int to) {
+    static ReplicaMovePlan of(
+            ClusterStatusSnapshot now, Collection<ClusterMember> members, int from, int to) {
         String problem = problem(now, members);
         if (!problem.isEmpty()) {
             return rejected(problem);
@@ -193,7 +196,8 @@ record ReplicaMovePlan(String problem, List<Move> moves) {
     private static String problem(ClusterStatusSnapshot now, Collection<ClusterMember> members) {
         for (ClusterMember member : members) {
             if (member.isLeaving()) {
-                return "%s is being replaced: wait until that has finished.".formatted(now.name(member.node()));
+                return "%s is being replaced: wait until that has finished."
+                        .formatted(now.name(member.node()));
             }
         }
         ReplicaMoveProgress progress = ReplicaMoveProgress.of(now, members);

@@ -1,9 +1,8 @@
 package io.mainstay.server.controller;
 
-import io.mainstay.server.health.ClusterStatusSnapshot;
-
 import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.cluster.VoterPlan;
+import io.mainstay.server.health.ClusterStatusSnapshot;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +16,8 @@ import java.util.Comparator;
 record ReplicaMoveProgress(ClusterStatusSnapshot snapshot, int from, int to) {
 
     /// @return null if no move is in progress
-    static @Nullable ReplicaMoveProgress of(ClusterStatusSnapshot now, Collection<ClusterMember> members) {
+    static @Nullable ReplicaMoveProgress of(
+            ClusterStatusSnapshot now, Collection<ClusterMember> members) {
         return members.stream()
                 .filter(member -> isSource(now, member))
                 .map(ClusterMember::node)
@@ -28,7 +28,8 @@ record ReplicaMoveProgress(ClusterStatusSnapshot snapshot, int from, int to) {
 
     /// Whether the node's replicas are being moved to other nodes.
     private static boolean isSource(ClusterStatusSnapshot now, ClusterMember member) {
-        return member.replicaPreference() == ClusterMember.ReplicaPreference.ELSEWHERE && now.hasDataReplicas(member.node());
+        return member.replicaPreference() == ClusterMember.ReplicaPreference.ELSEWHERE
+                && now.hasDataReplicas(member.node());
     }
 
     /// Finds the node that still lacks replicas. The `WANTED` flag alone is not enough, because the
@@ -36,7 +37,10 @@ record ReplicaMoveProgress(ClusterStatusSnapshot snapshot, int from, int to) {
     private static int findTarget(ClusterStatusSnapshot now, Collection<ClusterMember> members) {
         DataReplicaPlacement placement = new DataReplicaPlacement(now);
         return members.stream()
-                .filter(member -> member.replicaPreference() != ClusterMember.ReplicaPreference.ELSEWHERE)
+                .filter(
+                        member ->
+                                member.replicaPreference()
+                                        != ClusterMember.ReplicaPreference.ELSEWHERE)
                 .filter(member -> !member.isLeaving() && !placement.isVoterInAll(member.node()))
                 .filter(
                         member ->
@@ -44,7 +48,9 @@ record ReplicaMoveProgress(ClusterStatusSnapshot snapshot, int from, int to) {
                                         || now.hasDataReplicas(member.node()))
                 .min(
                         Comparator.comparing(
-                                        (ClusterMember member) -> member.replicaPreference() != ClusterMember.ReplicaPreference.WANTED)
+                                        (ClusterMember member) ->
+                                                member.replicaPreference()
+                                                        != ClusterMember.ReplicaPreference.WANTED)
                                 .thenComparing(ClusterMember::node))
                 .map(ClusterMember::node)
                 .orElse(0);
@@ -81,7 +87,8 @@ record ReplicaMoveProgress(ClusterStatusSnapshot snapshot, int from, int to) {
                         new DataReplicaPlacement(snapshot).groupCount(),
                         isReachable(to)
                                 ? ""
-                                : " The target is unreachable: the move resumes when it is back. %s".formatted(undo));
+                                : " The target is unreachable: the move resumes when it is back. %s"
+                                        .formatted(undo));
     }
 
     private boolean isReachable(int node) {

@@ -29,7 +29,9 @@ record UpgradePlan(int from, int to, String problem) {
                 to,
                 outdated.isEmpty() || from == to
                         ? ""
-                        : "Upgrade these nodes first, because they cannot read the new format: " + outdated + ".");
+                        : "Upgrade these nodes first, because they cannot read the new format: "
+                                + outdated
+                                + ".");
     }
 
     private static String describe(ClusterMember member) {

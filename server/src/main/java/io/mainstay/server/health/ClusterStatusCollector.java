@@ -58,13 +58,15 @@ public final class ClusterStatusCollector {
                         CallKind.CLUSTER,
                         (node, request) ->
                                 CompletableFuture.completedFuture(
-                                        NodeReport.of(groups, clock.wallMs(), capacity.get()).write()));
+                                        NodeReport.of(groups, clock.wallMs(), capacity.get())
+                                                .write()));
     }
 
     /// Collects a snapshot. A node that does not respond within two seconds is missing from it.
     /// Takes a few seconds longer while a replica lags.
     public CompletableFuture<ClusterStatusSnapshot> collect() {
-        return collectOnce().thenCompose(
+        return collectOnce()
+                .thenCompose(
                         first -> {
                             Set<Replica> caughtUp = ConcurrentHashMap.newKeySet();
                             return recheck(first, first.lagging(), caughtUp, FIRST_RECHECK_MS)
@@ -79,7 +81,10 @@ public final class ClusterStatusCollector {
     /// Under load every follower is a few entries behind. It is in sync if it soon has what the
     /// leader had in `first`, however many entries or bytes that is.
     private CompletableFuture<Void> recheck(
-            ClusterStatusSnapshot first, Set<Replica> lagging, Set<Replica> caughtUp, long delayMs) {
+            ClusterStatusSnapshot first,
+            Set<Replica> lagging,
+            Set<Replica> caughtUp,
+            long delayMs) {
         if (caughtUp.containsAll(lagging) || delayMs > LAST_RECHECK_MS) {
             return CompletableFuture.completedFuture(null);
         }
@@ -97,7 +102,8 @@ public final class ClusterStatusCollector {
                             .thenAccept(
                                     report -> {
                                         for (RaftGroupReport group : first.groups().values()) {
-                                            if (ClusterStatusSnapshot.hasApplied(report.groups(), group)) {
+                                            if (ClusterStatusSnapshot.hasApplied(
+                                                    report.groups(), group)) {
                                                 caughtUp.add(new Replica(node, group.id()));
                                             }
                                         }
@@ -130,7 +136,9 @@ public final class ClusterStatusCollector {
                             .thenAccept(
                                     report -> {
                                         reports.put(node, report);
-                                        clocks.put(node, report.clockOffsetMs(requestMs, clock.wallMs()));
+                                        clocks.put(
+                                                node,
+                                                report.clockOffsetMs(requestMs, clock.wallMs()));
                                     })
                             .exceptionally(unreachable -> null));
         }

@@ -43,7 +43,8 @@ public record ClusterStatusSnapshot(
         this(names, reports, clockOffsetsMs, writtenBytes, capacities, Set.of(), Map.of());
     }
 
-    public ClusterStatusSnapshot with(Set<Replica> laterCaughtUp, Map<Integer, Set<Impairment>> impaired) {
+    public ClusterStatusSnapshot with(
+            Set<Replica> laterCaughtUp, Map<Integer, Set<Impairment>> impaired) {
         return new ClusterStatusSnapshot(
                 names, reports, clockOffsetsMs, writtenBytes, capacities, laterCaughtUp, impaired);
     }
@@ -85,8 +86,10 @@ public record ClusterStatusSnapshot(
         return groups;
     }
 
-    private static boolean isMoreAuthoritative(int node, RaftGroupReport reported, RaftGroupReport known) {
-        return reported.term() > known.term() || reported.term() == known.term() && reported.leader() == node;
+    private static boolean isMoreAuthoritative(
+            int node, RaftGroupReport reported, RaftGroupReport known) {
+        return reported.term() > known.term()
+                || reported.term() == known.term() && reported.leader() == node;
     }
 
     /// Returns the number of entries that the node has not applied yet, summed over all groups.
@@ -121,7 +124,9 @@ public record ClusterStatusSnapshot(
                                                         node,
                                                         Math.max(
                                                                 0,
-                                                                group.end() - 1 - item.applied()))));
+                                                                group.end()
+                                                                        - 1
+                                                                        - item.applied()))));
         return behind;
     }
 
@@ -239,11 +244,11 @@ public record ClusterStatusSnapshot(
                             .sorted()
                             .map(this::name)
                             .collect(Collectors.joining(", "));
-            return behind.isEmpty()
-                    ? "a node was just removed"
-                    : behind + " has not caught up yet";
+            return behind.isEmpty() ? "a node was just removed" : behind + " has not caught up yet";
         }
-        return String.join(", ", unreachable) + (unreachable.size() == 1 ? " is" : " are") + " unreachable";
+        return String.join(", ", unreachable)
+                + (unreachable.size() == 1 ? " is" : " are")
+                + " unreachable";
     }
 
     /// The health of the cluster, relative to what its size allows.
@@ -268,11 +273,14 @@ public record ClusterStatusSnapshot(
     /// Whether a removed node is still a voter in some group, which is briefly the case after a
     /// removal.
     private boolean hasRemovedVoter() {
-        return sharedGroups().stream().anyMatch(group -> !names.keySet().containsAll(group.voters()));
+        return sharedGroups().stream()
+                .anyMatch(group -> !names.keySet().containsAll(group.voters()));
     }
 
     private List<RaftGroupReport> haltedGroups() {
-        return sharedGroups().stream().filter(group -> faultTolerance(group, Set.of()) < 0).toList();
+        return sharedGroups().stream()
+                .filter(group -> faultTolerance(group, Set.of()) < 0)
+                .toList();
     }
 
     /// Returns how many arbitrary nodes can fail.
@@ -286,7 +294,8 @@ public record ClusterStatusSnapshot(
 
     /// Returns how many nodes without data replicas can fail.
     private int nonDataFaultTolerance() {
-        return faultTolerance(sharedGroups().stream().filter(group -> !group.isDataGroup()).toList());
+        return faultTolerance(
+                sharedGroups().stream().filter(group -> !group.isDataGroup()).toList());
     }
 
     /// Describes what is unavailable, as the first half of a message.
@@ -297,7 +306,9 @@ public record ClusterStatusSnapshot(
         return halted.stream().allMatch(RaftGroupReport::isDataGroup)
                 ? "Durable queues, topics and transactions have no quorum"
                 : "No quorum in "
-                        + halted.stream().map(RaftGroupReport::name).collect(Collectors.joining(", "));
+                        + halted.stream()
+                                .map(RaftGroupReport::name)
+                                .collect(Collectors.joining(", "));
     }
 
     /// Describes the fault tolerance and names the impaired nodes.
@@ -312,7 +323,8 @@ public record ClusterStatusSnapshot(
     private String faultToleranceSummary() {
         List<RaftGroupReport> halted = haltedGroups();
         if (!halted.isEmpty()) {
-            return "%s: %s. Start the nodes that are down.".formatted(describeHalted(halted), describeUnavailable());
+            return "%s: %s. Start the nodes that are down."
+                    .formatted(describeHalted(halted), describeUnavailable());
         }
         int tolerance = faultTolerance();
         if (names.size() == 1) {
@@ -331,7 +343,9 @@ public record ClusterStatusSnapshot(
         int nonDataTolerance = nonDataFaultTolerance();
         if (tolerance == 0) {
             return "%s may be lost at this moment: %s."
-                    .formatted(nonDataTolerance > 0 ? "No node with data replicas" : "No node", describeUnavailable());
+                    .formatted(
+                            nonDataTolerance > 0 ? "No node with data replicas" : "No node",
+                            describeUnavailable());
         }
         return (tolerance == 1
                         ? "Any one node may be lost%s."
@@ -415,7 +429,9 @@ public record ClusterStatusSnapshot(
                             queues ? " Its queues are unavailable until it is back." : "",
                             low.isEmpty()
                                     ? ""
-                                    : " The cluster then depends on " + low + ", which is low on disk.");
+                                    : " The cluster then depends on "
+                                            + low
+                                            + ", which is low on disk.");
         }
         return "No: without %s the cluster would lose its quorum, since %s."
                 .formatted(name(node), quorumLossReason(node));
@@ -423,7 +439,8 @@ public record ClusterStatusSnapshot(
 
     /// Explains why the cluster would lose its quorum without the node.
     public String quorumLossReason(int node) {
-        boolean onlyVoter = sharedGroups().stream().anyMatch(group -> group.voters().equals(List.of(node)));
+        boolean onlyVoter =
+                sharedGroups().stream().anyMatch(group -> group.voters().equals(List.of(node)));
         return onlyVoter ? "it is the only voter" : describeUnavailable();
     }
 }

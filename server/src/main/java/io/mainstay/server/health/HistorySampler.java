@@ -1,7 +1,5 @@
 package io.mainstay.server.health;
 
-import io.mainstay.server.node.NodeCore;
-
 import com.sun.management.OperatingSystemMXBean;
 
 import io.mainstay.cli.VersionCommand;
@@ -16,14 +14,15 @@ import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.service.MessagingTotals;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
-import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ProtectionView;
 import io.mainstay.registry.api.ProtectionView.Scope;
-import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.RegistryTotals;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.server.history.HistoryEvent;
-import io.mainstay.server.history.NodeHistory;
 import io.mainstay.server.history.HistorySeries;
+import io.mainstay.server.history.NodeHistory;
+import io.mainstay.server.node.NodeCore;
 
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +72,8 @@ public final class HistorySampler implements AutoCloseable {
             JournalStats journal,
             long cpuNanos) {}
 
-    public HistorySampler(NodeHistory history, NodeCore core, MessagingTotals messages, ResourceAlarm alarm) {
+    public HistorySampler(
+            NodeHistory history, NodeCore core, MessagingTotals messages, ResourceAlarm alarm) {
         this.history = history;
         this.platform = core.platform();
         this.groups = core.groups();
@@ -87,9 +87,12 @@ public final class HistorySampler implements AutoCloseable {
         this.lostServices = new LostServiceTracker(registry);
         this.registryEvents =
                 new RegistryEventReporter(
-                        registry, lostServices, text -> history.recordEvent(HistoryEvent.Kind.REGISTRY, text));
+                        registry,
+                        lostServices,
+                        text -> history.recordEvent(HistoryEvent.Kind.REGISTRY, text));
         this.protection =
-                new ProtectionEventReporter(text -> history.recordEvent(HistoryEvent.Kind.PROTECTION, text));
+                new ProtectionEventReporter(
+                        text -> history.recordEvent(HistoryEvent.Kind.PROTECTION, text));
         this.lastCounters = readCounters(messages.compute());
         this.step = platform.clock().wallMs() / NodeHistory.STEP_MS;
         history.recordStart(VersionCommand.version());
@@ -106,7 +109,9 @@ public final class HistorySampler implements AutoCloseable {
         String reason = alarm.activeReason();
         history.recordEvent(
                 HistoryEvent.Kind.ALARM,
-                reason.isEmpty() ? "Publishers are unblocked" : "Publishers are blocked: " + reason);
+                reason.isEmpty()
+                        ? "Publishers are unblocked"
+                        : "Publishers are blocked: " + reason);
     }
 
     private void tick() {
@@ -146,7 +151,8 @@ public final class HistorySampler implements AutoCloseable {
             services.forEach(
                     scope ->
                             now.put(
-                                    RegistryEventReporter.displayName(scope.namespace(), scope.name()),
+                                    RegistryEventReporter.displayName(
+                                            scope.namespace(), scope.name()),
                                     scope.explanation()));
         }
         protectedScopes = services.size() + (view.global().tripped() ? 1 : 0);
@@ -201,12 +207,18 @@ public final class HistorySampler implements AutoCloseable {
                 values,
                 HistorySeries.DELIVERED,
                 (to.messages().delivered() - from.messages().delivered()) / seconds);
-        set(values, HistorySeries.ACKED, (to.messages().acked() - from.messages().acked()) / seconds);
+        set(
+                values,
+                HistorySeries.ACKED,
+                (to.messages().acked() - from.messages().acked()) / seconds);
         set(
                 values,
                 HistorySeries.REGISTRY_CHANGES,
                 (to.registry().changes() - from.registry().changes()) / seconds);
-        set(values, HistorySeries.HEARTBEATS, (to.registry().heartbeats() - from.registry().heartbeats()) / seconds);
+        set(
+                values,
+                HistorySeries.HEARTBEATS,
+                (to.registry().heartbeats() - from.registry().heartbeats()) / seconds);
         set(values, HistorySeries.CPU, (to.cpuNanos() - from.cpuNanos()) / 1e9 / seconds);
         set(values, HistorySeries.JOURNAL, (to.journal().end() - from.journal().end()) / seconds);
         long syncs = to.journal().syncs() - from.journal().syncs();

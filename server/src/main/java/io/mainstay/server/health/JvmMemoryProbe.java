@@ -40,7 +40,11 @@ public final class JvmMemoryProbe implements MemoryProbe {
 
     @Override
     public Reading read() {
-        MemoryUsage live = Check.present(old.getCollectionUsage(), "no collection usage for memory pool %s", old.getName());
+        MemoryUsage live =
+                Check.present(
+                        old.getCollectionUsage(),
+                        "no collection usage for memory pool %s",
+                        old.getName());
         long max = live.getMax() > 0 ? live.getMax() : Runtime.getRuntime().maxMemory();
         // Netty counts its own buffers against the same limit, and returns -1 if it does not count
         // them.

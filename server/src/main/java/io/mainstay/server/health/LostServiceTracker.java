@@ -1,7 +1,7 @@
 package io.mainstay.server.health;
 
-import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.RegistryView.Change;
+import io.mainstay.registry.api.ServiceRegistry;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -64,7 +64,8 @@ final class LostServiceTracker {
         return lostAtMs.size() == 1
                 ? names + " lost its last instance within the last hour"
                 : "%d services lost their last instance within the last hour: %s%s"
-                        .formatted(lostAtMs.size(), names, more > 0 ? " and " + more + " more" : "");
+                        .formatted(
+                                lostAtMs.size(), names, more > 0 ? " and " + more + " more" : "");
     }
 
     private static String displayName(Service service) {

@@ -17,7 +17,8 @@ import java.lang.management.OperatingSystemMXBean;
 /// @param busyPercent the one-minute load average as a percentage of the CPU count; above 100, work
 ///     is queuing. 0 if the system does not report it
 /// @param acceptsReplicas whether the node may host data replicas
-public record NodeCapacity(long freeBytes, long journalBytes, int busyPercent, boolean acceptsReplicas) {
+public record NodeCapacity(
+        long freeBytes, long journalBytes, int busyPercent, boolean acceptsReplicas) {
 
     /// Used for a node of an earlier release.
     public static final NodeCapacity UNKNOWN = new NodeCapacity(-1, 0, 0, false);

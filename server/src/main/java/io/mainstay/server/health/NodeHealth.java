@@ -1,8 +1,8 @@
 package io.mainstay.server.health;
 
 import io.mainstay.kernel.cluster.ClusterManager;
-import io.mainstay.kernel.cluster.Impairment;
 import io.mainstay.kernel.cluster.ClusterMember;
+import io.mainstay.kernel.cluster.Impairment;
 import io.mainstay.kernel.cluster.VitalsMonitor;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
@@ -86,7 +86,10 @@ public record NodeHealth(
 
     List<Problem> problems() {
         List<Problem> problems = new ArrayList<>();
-        checkJournal(problems); checkGroups(problems); checkNodes(problems); checkClocks(problems);
+        checkJournal(problems);
+        checkGroups(problems);
+        checkNodes(problems);
+        checkClocks(problems);
         checkResources(problems);
         checkImpairedNodes(problems);
         checkPausedCalls(problems);
@@ -209,7 +212,8 @@ public record NodeHealth(
             problems.add(
                     new Problem(
                             "memory-low",
-                            "Memory is low, so publishers are blocked: " + alarm.memory().describe(),
+                            "Memory is low, so publishers are blocked: "
+                                    + alarm.memory().describe(),
                             "Look for clients with many unacked deliveries and for long-running transactions, or give the node more memory."));
         }
     }
@@ -306,7 +310,8 @@ public record NodeHealth(
     private void checkPeerCertificate(List<Problem> problems) {
         Instant expiry = cluster.certificateExpiry();
         if (expiry != null
-                && expiry.isBefore(Instant.ofEpochMilli(clock.wallMs()).plus(CERTIFICATE_WARNING))) {
+                && expiry.isBefore(
+                        Instant.ofEpochMilli(clock.wallMs()).plus(CERTIFICATE_WARNING))) {
             problems.add(
                     new Problem(
                             "link-certificate-ends",

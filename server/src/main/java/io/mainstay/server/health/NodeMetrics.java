@@ -1,7 +1,5 @@
 package io.mainstay.server.health;
 
-import io.mainstay.server.node.NodeCore;
-
 import com.sun.management.ThreadMXBean;
 
 import io.mainstay.cli.BuildInfo;
@@ -10,6 +8,7 @@ import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Disk;
+import io.mainstay.server.node.NodeCore;
 import io.mainstay.server.trace.NodeTracing;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -74,7 +73,8 @@ public final class NodeMetrics implements MetricRegistry, AutoCloseable {
                 .register(meters);
         Gauge.builder("mainstay.journal.segments", journal, j -> j.stats().segments())
                 .register(meters);
-        Gauge.builder("mainstay.journal.failed", journal, j -> j.hasFailed() ? 1 : 0).register(meters);
+        Gauge.builder("mainstay.journal.failed", journal, j -> j.hasFailed() ? 1 : 0)
+                .register(meters);
         Gauge.builder("mainstay.journal.full", journal, j -> j.isFull() ? 1 : 0).register(meters);
     }
 
@@ -192,8 +192,7 @@ public final class NodeMetrics implements MetricRegistry, AutoCloseable {
                 .description("Spans accepted by the collector")
                 .register(meters);
         FunctionCounter.builder("mainstay.traces.lost", tracing, NodeTracing::lost)
-                .description(
-                        "Spans dropped because the export failed or too many were pending")
+                .description("Spans dropped because the export failed or too many were pending")
                 .register(meters);
     }
 

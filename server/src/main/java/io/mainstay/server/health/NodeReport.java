@@ -17,7 +17,10 @@ import java.util.TreeMap;
 ///     a node of an earlier release
 /// @param capacity the node's capacity for data replicas
 record NodeReport(
-        List<RaftGroupReport> groups, long wallMs, Map<Integer, Long> writtenBytes, NodeCapacity capacity) {
+        List<RaftGroupReport> groups,
+        long wallMs,
+        Map<Integer, Long> writtenBytes,
+        NodeCapacity capacity) {
 
     static NodeReport of(RaftGroups groups, long wallMs, NodeCapacity capacity) {
         Map<Integer, Long> bytes = new TreeMap<>();
@@ -44,7 +47,8 @@ record NodeReport(
         for (int remaining = in.hasMore() ? in.count(2) : 0; remaining > 0; remaining--) {
             bytes.put((int) in.number(), in.number());
         }
-        return new NodeReport(groups, wallMs, bytes, in.hasMore() ? NodeCapacity.read(in) : NodeCapacity.UNKNOWN);
+        return new NodeReport(
+                groups, wallMs, bytes, in.hasMore() ? NodeCapacity.read(in) : NodeCapacity.UNKNOWN);
     }
 
     /// Estimates how far the node's clock is ahead, assuming that it responded halfway through the

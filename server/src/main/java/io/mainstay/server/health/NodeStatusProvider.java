@@ -1,12 +1,11 @@
 package io.mainstay.server.health;
 
-import io.mainstay.server.node.NodeCore;
-
 import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.base.ProcessStats;
 import io.mainstay.kernel.cluster.Impairment;
 import io.mainstay.kernel.cluster.VitalsMonitor;
 import io.mainstay.server.history.NodeHistory;
+import io.mainstay.server.node.NodeCore;
 
 import org.jspecify.annotations.Nullable;
 

@@ -56,7 +56,9 @@ final class ProtectionEventReporter {
             suspended.clear();
             suspended.addAll(current.keySet());
             report(nowMs, current.values().iterator().next());
-        } else if (reported && !unreported.isEmpty() && nowMs - lastReportMs >= REPORT_INTERVAL_MS) {
+        } else if (reported
+                && !unreported.isEmpty()
+                && nowMs - lastReportMs >= REPORT_INTERVAL_MS) {
             report(nowMs, "Evictions are also suspended for: " + abbreviate(unreported));
         }
     }
@@ -70,6 +72,8 @@ final class ProtectionEventReporter {
 
     private static String abbreviate(Collection<String> names) {
         String first = names.stream().limit(MAX_LISTED).collect(Collectors.joining(", "));
-        return names.size() <= MAX_LISTED ? first : first + " and " + (names.size() - MAX_LISTED) + " more";
+        return names.size() <= MAX_LISTED
+                ? first
+                : first + " and " + (names.size() - MAX_LISTED) + " more";
     }
 }

@@ -1,10 +1,10 @@
 package io.mainstay.server.health;
 
-import io.mainstay.registry.api.ServiceInstanceStatus;
-import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.RegistryView.Change;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
+import io.mainstay.registry.api.ServiceRegistry;
 
 import java.util.HashMap;
 import java.util.Iterator;
@@ -44,7 +44,8 @@ final class RegistryEventReporter {
     }
 
     /// Does not report instances that are already registered.
-    RegistryEventReporter(ServiceRegistry registry, LostServiceTracker lostServices, Consumer<String> sink) {
+    RegistryEventReporter(
+            ServiceRegistry registry, LostServiceTracker lostServices, Consumer<String> sink) {
         this.registry = registry;
         this.lostServices = lostServices;
         this.sink = sink;
@@ -109,7 +110,8 @@ final class RegistryEventReporter {
         Iterator<Map.Entry<Service, Counts>> each = unreported.entrySet().iterator();
         for (int i = 0; i < MAX_LISTED && each.hasNext(); i++) {
             Map.Entry<Service, Counts> entry = each.next();
-            text.append(i == 0 ? "" : "; ").append(describeService(entry.getKey(), entry.getValue()));
+            text.append(i == 0 ? "" : "; ")
+                    .append(describeService(entry.getKey(), entry.getValue()));
         }
         int more = unreported.size() - MAX_LISTED;
         if (more > 0) {
@@ -134,9 +136,11 @@ final class RegistryEventReporter {
                                 .count();
         StringBuilder text = new StringBuilder(displayName(service.namespace(), service.name()));
         text.append(":");
-        append(text, counts.removed, "removed"); append(text, counts.added, "added");
+        append(text, counts.removed, "removed");
+        append(text, counts.added, "added");
         append(text, counts.down, "no longer UP");
-        return text.append(remaining == 0 ? ", none left" : ", %d of %d UP".formatted(up, remaining))
+        return text.append(
+                        remaining == 0 ? ", none left" : ", %d of %d UP".formatted(up, remaining))
                 .toString();
     }
 

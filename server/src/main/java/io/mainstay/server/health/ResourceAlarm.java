@@ -57,7 +57,9 @@ public final class ResourceAlarm implements PublishAlarm, AutoCloseable {
             memoryLow = low;
         }
         if (isBlocked() != wasBlocked) {
-            LOG.warn(wasBlocked ? "Publishers are unblocked" : "Publishers are blocked: {}", reason());
+            LOG.warn(
+                    wasBlocked ? "Publishers are unblocked" : "Publishers are blocked: {}",
+                    reason());
             listeners.forEach(Runnable::run);
         }
     }

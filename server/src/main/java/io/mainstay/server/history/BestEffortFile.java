@@ -25,7 +25,8 @@ final class BestEffortFile<T extends Closeable> implements Closeable {
         this.onFailure = onFailure;
     }
 
-    static <T extends Closeable> BestEffortFile<T> open(Opener<T> opener, Consumer<IOException> onFailure) {
+    static <T extends Closeable> BestEffortFile<T> open(
+            Opener<T> opener, Consumer<IOException> onFailure) {
         BestEffortFile<T> result = new BestEffortFile<>(onFailure);
         try {
             result.file = opener.open();

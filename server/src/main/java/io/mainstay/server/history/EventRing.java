@@ -79,7 +79,8 @@ final class EventRing implements Closeable {
     /// Adds an event, replacing the oldest one if the ring is full. Truncates a text that is too
     /// long.
     void add(HistoryEvent event) {
-        HistoryEvent truncated = new HistoryEvent(event.atMs(), event.kind(), truncate(event.text()));
+        HistoryEvent truncated =
+                new HistoryEvent(event.atMs(), event.kind(), truncate(event.text()));
         remember(truncated);
         long number = nextNumber++;
         file.use(it -> it.put(slot(number), encode(number, truncated)));

@@ -64,6 +64,8 @@ public enum HistorySeries {
 
     /// Returns all names, comma-separated.
     static String externalNames() {
-        return Arrays.stream(values()).map(HistorySeries::externalName).collect(Collectors.joining(","));
+        return Arrays.stream(values())
+                .map(HistorySeries::externalName)
+                .collect(Collectors.joining(","));
     }
 }

@@ -49,7 +49,11 @@ public final class NodeHistory implements AutoCloseable {
         this.clock = clock;
         this.hour =
                 new SampleRing(
-                        disk, "history/5s", STEP_MS, (int) (HOUR_MS / STEP_MS), NodeHistory::onFileFailure);
+                        disk,
+                        "history/5s",
+                        STEP_MS,
+                        (int) (HOUR_MS / STEP_MS),
+                        NodeHistory::onFileFailure);
         this.day =
                 new SampleRing(
                         disk,
@@ -102,7 +106,9 @@ public final class NodeHistory implements AutoCloseable {
         if (counts[index] == 0) {
             return Double.NaN;
         }
-        return series.aggregation() == HistorySeries.Aggregation.MEAN ? sums[index] / counts[index] : sums[index];
+        return series.aggregation() == HistorySeries.Aggregation.MEAN
+                ? sums[index] / counts[index]
+                : sums[index];
     }
 
     /// Records that the process has started. If the previous process did not shut down cleanly, the

@@ -17,9 +17,9 @@ import io.mainstay.head.rabbitmq.RabbitMetricsHeadFactory;
 import io.mainstay.head.seata.SeataHeadFactory;
 import io.mainstay.head.zookeeper.ZooKeeperHeadFactory;
 import io.mainstay.kernel.domain.DomainFactory;
-import io.mainstay.topics.service.TopicsDomain;
 import io.mainstay.messaging.service.MessagingDomain;
 import io.mainstay.registry.service.RegistryDomain;
+import io.mainstay.topics.service.TopicsDomain;
 import io.mainstay.transactions.service.TransactionDomain;
 
 import java.util.ArrayList;

@@ -60,7 +60,8 @@ public final class AdminUserBootstrap {
         }
     }
 
-    private static void create(AccessControl access, String name, String password) throws IOException {
+    private static void create(AccessControl access, String name, String password)
+            throws IOException {
         try {
             CompletableFuture<AccessOutcome> outcome = new CompletableFuture<>();
             access.putUser(name, Role.ADMIN, password, outcome::complete);
@@ -77,7 +78,8 @@ public final class AdminUserBootstrap {
         switch (outcome) {
             case AccessOutcome.Done done -> {}
             case AccessOutcome.NotFound notFound -> throw new NodeStartException("No such user");
-            case AccessOutcome.Rejected rejected -> throw new NodeStartException(rejected.message());
+            case AccessOutcome.Rejected rejected ->
+                    throw new NodeStartException(rejected.message());
             case AccessOutcome.Unknown unknown ->
                     throw new NodeStartException(
                             "The user may or may not have been created: " + unknown.message());

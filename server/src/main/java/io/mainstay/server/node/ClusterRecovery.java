@@ -53,7 +53,8 @@ public final class ClusterRecovery {
                     others,
                     ClusterDirectory.names(platform.disk()),
                     logs.stream().mapToLong(GroupSummary::end).sum(),
-                    Instant.ofEpochMilli(logs.stream().mapToLong(GroupSummary::timeMs).max().orElse(0)),
+                    Instant.ofEpochMilli(
+                            logs.stream().mapToLong(GroupSummary::timeMs).max().orElse(0)),
                     RaftGroups.dataGroups(platform.disk()) > 0);
         }
     }

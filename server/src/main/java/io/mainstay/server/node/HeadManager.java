@@ -29,13 +29,19 @@ final class HeadManager {
     /// @param hasDataReplicas whether this node hosts replicas of queues, topics and transactions
     /// @param parts receives each head as soon as it runs
     /// @throws IOException from the first head that fails to start; the earlier ones are in `parts`
-    void start(List<HeadFactory> factories, HeadContext context, boolean hasDataReplicas, CloseableStack parts)
+    void start(
+            List<HeadFactory> factories,
+            HeadContext context,
+            boolean hasDataReplicas,
+            CloseableStack parts)
             throws IOException {
         for (HeadFactory factory : factories) {
             factory.prepare(context);
         }
         for (HeadFactory factory : factories) {
-            if (!hasDataReplicas && factory.requiresDataReplica() && factory.isEnabled(context.settings())) {
+            if (!hasDataReplicas
+                    && factory.requiresDataReplica()
+                    && factory.isEnabled(context.settings())) {
                 LOG.info(
                         "Not serving {} on this node: the data replicas that it needs are on other nodes",
                         factory.ports().getFirst().description());
@@ -45,7 +51,8 @@ final class HeadManager {
         }
     }
 
-    private void start(HeadFactory factory, HeadContext context, CloseableStack parts) throws IOException {
+    private void start(HeadFactory factory, HeadContext context, CloseableStack parts)
+            throws IOException {
         try {
             Head head = factory.start(context);
             parts.add(head);

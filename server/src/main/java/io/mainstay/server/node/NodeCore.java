@@ -1,39 +1,38 @@
 package io.mainstay.server.node;
 
-import io.mainstay.server.controller.ReplacementReconciler;
-
 import io.mainstay.cli.VersionCommand;
 import io.mainstay.common.Check;
 import io.mainstay.common.NodeServices;
 import io.mainstay.kernel.cluster.AdvertisedPeerAddress;
 import io.mainstay.kernel.cluster.ClusterManager;
-import io.mainstay.kernel.cluster.SeedNodes;
-import io.mainstay.kernel.cluster.MetaBootstrap;
 import io.mainstay.kernel.cluster.JoinTarget;
+import io.mainstay.kernel.cluster.MetaBootstrap;
 import io.mainstay.kernel.cluster.Placement;
 import io.mainstay.kernel.cluster.PlacementMachine;
+import io.mainstay.kernel.cluster.SeedNodes;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
-import io.mainstay.kernel.group.StateMigration;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.group.StateMigration;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.PeerCalls;
-import io.mainstay.kernel.rpc.PeerRpcTransport;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.rpc.PeerRpcTransport;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
 import io.mainstay.server.config.DataDirectoryValidator;
 import io.mainstay.server.config.NodeConfig;
+import io.mainstay.server.controller.ReplacementReconciler;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -96,7 +95,8 @@ public record NodeCore(
     /// Like [#open(NodeConfig, Services)].
     ///
     /// @param progress receives the startup steps
-    static NodeCore open(NodeConfig config, NodeServices services, StartupProgressLogger progress) throws IOException {
+    static NodeCore open(NodeConfig config, NodeServices services, StartupProgressLogger progress)
+            throws IOException {
         CloseableStack parts = new CloseableStack();
         try {
             NodeCore core = open(config, services, parts, progress);
@@ -105,7 +105,8 @@ public record NodeCore(
                 parts = new CloseableStack();
                 core =
                         Check.present(
-                                open(config, services, parts, progress), "the node was reopened twice to acquire data replicas");
+                                open(config, services, parts, progress),
+                                "the node was reopened twice to acquire data replicas");
             }
             return core;
         } catch (IOException | RuntimeException e) {
@@ -120,7 +121,10 @@ public record NodeCore(
 
     /// @return `null` if the node must be reopened to host data replicas
     private static @Nullable NodeCore open(
-            NodeConfig config, NodeServices services, CloseableStack parts, StartupProgressLogger progress)
+            NodeConfig config,
+            NodeServices services,
+            CloseableStack parts,
+            StartupProgressLogger progress)
             throws IOException, InterruptedException {
         Optional<String> problem = DataDirectoryValidator.findProblem(config.dataDir());
         if (problem.isPresent()) {
@@ -150,7 +154,8 @@ public record NodeCore(
                         config.values().isOn("peer.enabled"));
         parts.add(cluster);
         cluster.setZone(config.values().text("cluster.zone"));
-        cluster.link().limitReplicaTransfers(config.values().number("cluster.copy-bytes-per-second"));
+        cluster.link()
+                .limitReplicaTransfers(config.values().number("cluster.copy-bytes-per-second"));
         services.register(PeerCalls.class, cluster.calls());
         progress.step("discovering the cluster");
         RaftGroupsConfig effectiveConfig =
@@ -168,7 +173,9 @@ public record NodeCore(
                         config.values().isOn("cluster.replicas"));
         progress.step("loading the raft snapshots");
         PlacementMachine placement =
-                new PlacementMachine(Placement.initial(effectiveConfig.dataGroups(), effectiveConfig.serviceGroups()));
+                new PlacementMachine(
+                        Placement.initial(
+                                effectiveConfig.dataGroups(), effectiveConfig.serviceGroups()));
         AtomicReference<RaftGroups> opened = new AtomicReference<>();
         DomainContext context =
                 new DomainContext(config.values(), platform, services, placement, opened::get);
@@ -191,8 +198,10 @@ public record NodeCore(
                 Duration.of(config.values().number("journal.commit-delay-us"), ChronoUnit.MICROS));
         groups.start();
         NodeCore core =
-                new NodeCore(platform, journal, groups, services, List.copyOf(domains), cluster, parts);
-        return StartupRemovalGuard.runGuarded(cluster.removed(), () -> core.startDomains(config, placement, progress))
+                new NodeCore(
+                        platform, journal, groups, services, List.copyOf(domains), cluster, parts);
+        return StartupRemovalGuard.runGuarded(
+                        cluster.removed(), () -> core.startDomains(config, placement, progress))
                 ? core
                 : null;
     }
@@ -200,7 +209,8 @@ public record NodeCore(
     /// Waits until the raft groups are in service, and starts the domains.
     ///
     /// @return false if the node must be reopened to host data replicas
-    private boolean startDomains(NodeConfig config, PlacementMachine placement, StartupProgressLogger progress)
+    private boolean startDomains(
+            NodeConfig config, PlacementMachine placement, StartupProgressLogger progress)
             throws IOException, InterruptedException {
         StartupReadiness readiness = new StartupReadiness(groups, cluster);
         progress.step(readiness::describeWait);
@@ -251,7 +261,10 @@ public record NodeCore(
     }
 
     private static List<StateMachine<?, ?>> machines(
-            GroupInfo group, PlacementMachine placement, ClusterManager cluster, List<Domain> domains) {
+            GroupInfo group,
+            PlacementMachine placement,
+            ClusterManager cluster,
+            List<Domain> domains) {
         List<StateMachine<?, ?>> machines = new ArrayList<>();
         if (group.kind() == GroupKind.META) {
             machines.add(placement);
@@ -304,7 +317,8 @@ public record NodeCore(
         }
         try {
             ProposalOutcome outcome =
-                    MetaBootstrap.raiseFormatLevel(meta, FormatLevel.NEWEST, VersionCommand.version())
+                    MetaBootstrap.raiseFormatLevel(
+                                    meta, FormatLevel.NEWEST, VersionCommand.version())
                             .get(READY_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             LOG.info("Raising the data directory to format {}: {}", FormatLevel.NEWEST, outcome);
         } catch (ExecutionException | TimeoutException e) {
@@ -322,7 +336,8 @@ public record NodeCore(
             throw new NodeStartException(
                     "Joining a cluster requires a token: run 'mainstay cluster invite' on one of its nodes to print the full command");
         }
-        return new JoinTarget(new AdvertisedPeerAddress("", DEFAULT_PEER_PORT).withDefaultPort(address), token);
+        return new JoinTarget(
+                new AdvertisedPeerAddress("", DEFAULT_PEER_PORT).withDefaultPort(address), token);
     }
 
     /// Returns the address at which other nodes reach this one.

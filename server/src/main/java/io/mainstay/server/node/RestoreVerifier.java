@@ -4,8 +4,8 @@ import io.mainstay.access.api.AccessControl;
 import io.mainstay.common.NodeServices;
 import io.mainstay.kernel.group.engine.SnapshotLoadPolicy;
 import io.mainstay.messaging.service.MessagingTotals;
-import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.RegistryView;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.server.config.NodeConfig;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 
@@ -47,7 +47,9 @@ public final class RestoreVerifier {
     /// The leader of a replicated queue first waits for the other nodes' reports, and has no stats
     /// until then.
     private static void awaitQueues(MessagingTotals totals) throws IOException {
-        for (int attempt = 0; attempt < MAX_POLLS && hasNoMessageCounts(totals.compute()); attempt++) {
+        for (int attempt = 0;
+                attempt < MAX_POLLS && hasNoMessageCounts(totals.compute());
+                attempt++) {
             try {
                 TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
             } catch (InterruptedException e) {
@@ -70,7 +72,8 @@ public final class RestoreVerifier {
             ServiceRegistry registry = services.get(ServiceRegistry.class);
             List<RegistryView> views = registry.namespaces().stream().map(registry::view).toList();
             MessagingTotals.Totals messaging = services.get(MessagingTotals.class).compute();
-            GlobalTransactionCoordinator transactions = services.get(GlobalTransactionCoordinator.class);
+            GlobalTransactionCoordinator transactions =
+                    services.get(GlobalTransactionCoordinator.class);
             return new Contents(
                     core.groups().clusterId(),
                     views.stream().mapToInt(view -> view.services().size()).sum(),

@@ -1,22 +1,5 @@
 package io.mainstay.server.node;
 
-import io.mainstay.server.controller.ClusterAdminService;
-import io.mainstay.server.controller.LocalReplicaManager;
-import io.mainstay.server.controller.ReplacementReconciler;
-import io.mainstay.server.controller.SingleReplicaQueues;
-import io.mainstay.server.health.ClockSkewMonitor;
-import io.mainstay.server.health.ClusterStatusCollector;
-import io.mainstay.server.health.HistorySampler;
-import io.mainstay.server.health.JvmMemoryProbe;
-import io.mainstay.server.health.MemoryAlarm;
-import io.mainstay.server.health.NodeCapacity;
-import io.mainstay.server.health.NodeHealth;
-import io.mainstay.server.health.NodeMetrics;
-import io.mainstay.server.health.NodeOverview;
-import io.mainstay.server.health.NodeStatusProvider;
-import io.mainstay.server.health.ProcessProbe;
-import io.mainstay.server.health.ResourceAlarm;
-
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.cli.BuildInfo;
 import io.mainstay.cli.VersionCommand;
@@ -41,11 +24,27 @@ import io.mainstay.messaging.api.PublishAlarm;
 import io.mainstay.messaging.service.MessagingTotals;
 import io.mainstay.platform.Clock;
 import io.mainstay.registry.api.ServiceRegistry;
-import io.mainstay.server.backup.NodeBackupWriter;
 import io.mainstay.server.backup.BackupScheduler;
+import io.mainstay.server.backup.NodeBackupWriter;
 import io.mainstay.server.command.StartedNode;
 import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.config.TlsFileValidator;
+import io.mainstay.server.controller.ClusterAdminService;
+import io.mainstay.server.controller.LocalReplicaManager;
+import io.mainstay.server.controller.ReplacementReconciler;
+import io.mainstay.server.controller.SingleReplicaQueues;
+import io.mainstay.server.health.ClockSkewMonitor;
+import io.mainstay.server.health.ClusterStatusCollector;
+import io.mainstay.server.health.HistorySampler;
+import io.mainstay.server.health.JvmMemoryProbe;
+import io.mainstay.server.health.MemoryAlarm;
+import io.mainstay.server.health.NodeCapacity;
+import io.mainstay.server.health.NodeHealth;
+import io.mainstay.server.health.NodeMetrics;
+import io.mainstay.server.health.NodeOverview;
+import io.mainstay.server.health.NodeStatusProvider;
+import io.mainstay.server.health.ProcessProbe;
+import io.mainstay.server.health.ResourceAlarm;
 import io.mainstay.server.history.NodeHistory;
 import io.mainstay.server.trace.NodeTracing;
 import io.vertx.core.Vertx;
@@ -131,14 +130,18 @@ public final class ServerNode implements StartedNode {
         return tracing;
     }
 
-    private void startHeads(NodeConfig config, NodeCore core, @Nullable NodeTracing tracing) throws IOException {
+    private void startHeads(NodeConfig config, NodeCore core, @Nullable NodeTracing tracing)
+            throws IOException {
         NodeMetrics metrics = new NodeMetrics(core.groups(), core.journal());
         parts.add(metrics);
         core.domains().forEach(domain -> domain.registerMetrics(metrics));
         if (tracing != null) {
             metrics.registerTracing(tracing);
         }
-        Vertx vertx = tracing == null ? HttpEventLoops.start() : HttpEventLoops.start(tracing.requestTracer());
+        Vertx vertx =
+                tracing == null
+                        ? HttpEventLoops.start()
+                        : HttpEventLoops.start(tracing.requestTracer());
         parts.add(() -> vertx.close().toCompletionStage().toCompletableFuture().join());
         ResourceAlarm alarm =
                 new ResourceAlarm(
@@ -180,7 +183,12 @@ public final class ServerNode implements StartedNode {
                         vitals::impairedNodes);
         ClockSkewMonitor clockSkew = new ClockSkewMonitor(core.cluster(), collector);
         parts.add(
-                core.platform().threads().every("mainstay-clocks", ClockSkewMonitor.CHECK_INTERVAL, clockSkew::check));
+                core.platform()
+                        .threads()
+                        .every(
+                                "mainstay-clocks",
+                                ClockSkewMonitor.CHECK_INTERVAL,
+                                clockSkew::check));
         NodeHealth health =
                 createHealth(
                         config,
@@ -265,11 +273,14 @@ public final class ServerNode implements StartedNode {
     }
 
     /// Sets up the cluster operations of the admin API, and the reconciler that carries them out.
-    private void startController(NodeConfig config, NodeCore core, ClusterStatusCollector collector) {
+    private void startController(
+            NodeConfig config, NodeCore core, ClusterStatusCollector collector) {
         NodeServices services = core.services();
         PlacementMachine placement = services.get(PlacementMachine.class);
         IntFunction<List<String>> singleReplicaQueues =
-                node -> SingleReplicaQueues.namesOn(services.get(Messaging.class).topology().view(), node);
+                node ->
+                        SingleReplicaQueues.namesOn(
+                                services.get(Messaging.class).topology().view(), node);
         services.register(
                 ClusterAdmin.class,
                 new ClusterAdminService(
@@ -295,12 +306,16 @@ public final class ServerNode implements StartedNode {
         parts.add(
                 core.platform()
                         .threads()
-                        .every("mainstay-replacements", ReplacementReconciler.TICK_INTERVAL, replacements::tick));
+                        .every(
+                                "mainstay-replacements",
+                                ReplacementReconciler.TICK_INTERVAL,
+                                replacements::tick));
     }
 
     /// Starts scheduled backups if they are configured. Returns a supplier of the last failure
     /// reason.
-    private Supplier<String> startBackupScheduler(NodeConfig config, NodeCore core, NodeBackupWriter backupWriter) {
+    private Supplier<String> startBackupScheduler(
+            NodeConfig config, NodeCore core, NodeBackupWriter backupWriter) {
         Optional<BackupScheduler.Plan> plan = BackupScheduler.Plan.of(config.values());
         if (plan.isEmpty()) {
             return () -> "";

@@ -67,11 +67,7 @@ final class StartupProgressLogger implements AutoCloseable {
         double load = system.getSystemLoadAverage();
         return load < 2 * processors
                 ? ""
-                : String.format(
-                        Locale.ROOT,
-                        "; load average %.0f on %d CPUs",
-                        load,
-                        processors);
+                : String.format(Locale.ROOT, "; load average %.0f on %d CPUs", load, processors);
     }
 
     @Override

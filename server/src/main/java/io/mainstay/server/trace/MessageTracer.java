@@ -86,7 +86,8 @@ final class MessageTracer implements MessageSpanFactory {
     @Override
     public @Nullable MessageSpan startDelivery(
             QueueView queue, Delivery delivery, String method, long tag) {
-        SpanBuilder span = queueSpanBuilder(method, "send", SpanKind.PRODUCER, queue, delivery.message());
+        SpanBuilder span =
+                queueSpanBuilder(method, "send", SpanKind.PRODUCER, queue, delivery.message());
         if (span == null) {
             return null;
         }
@@ -96,8 +97,10 @@ final class MessageTracer implements MessageSpanFactory {
     }
 
     @Override
-    public @Nullable MessageSpan startDeadLetter(QueueView queue, StoredMessage message, String reason) {
-        SpanBuilder span = queueSpanBuilder("dead-letter", "send", SpanKind.INTERNAL, queue, message);
+    public @Nullable MessageSpan startDeadLetter(
+            QueueView queue, StoredMessage message, String reason) {
+        SpanBuilder span =
+                queueSpanBuilder("dead-letter", "send", SpanKind.INTERNAL, queue, message);
         if (span == null) {
             return null;
         }
@@ -119,7 +122,8 @@ final class MessageTracer implements MessageSpanFactory {
         String exchange = message.exchange();
         String key = message.routingKey();
         SpanBuilder span =
-                spanBuilder(operation, type, kind, destination(exchange, key, queue.name()), parent);
+                spanBuilder(
+                        operation, type, kind, destination(exchange, key, queue.name()), parent);
         addMessageAttributes(span, queue.vhost(), exchange, key, properties, message.bodyBytes());
         return span.setAttribute(QUEUE, queue.name());
     }
@@ -148,7 +152,8 @@ final class MessageTracer implements MessageSpanFactory {
             setIfPresent(span, MESSAGE_ID, decoded.messageId());
             setIfPresent(span, CORRELATION_ID, decoded.correlationId());
         } catch (FieldTableException impossible) {
-            throw new IllegalStateException("The message properties were already validated", impossible);
+            throw new IllegalStateException(
+                    "The message properties were already validated", impossible);
         }
     }
 
@@ -159,7 +164,8 @@ final class MessageTracer implements MessageSpanFactory {
         }
     }
 
-    private @Nullable MessageSpan startSpan(SpanBuilder builder, @Nullable String deadLetterExchange) {
+    private @Nullable MessageSpan startSpan(
+            SpanBuilder builder, @Nullable String deadLetterExchange) {
         Span span = sampler.start(builder);
         return span == null ? null : new OtelMessageSpan(span, deadLetterExchange);
     }

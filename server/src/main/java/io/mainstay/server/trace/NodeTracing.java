@@ -47,7 +47,8 @@ public final class NodeTracing implements AutoCloseable {
     private final SpanSampler sampler;
     private final CountingSpanExporter exporter;
 
-    private NodeTracing(SdkTracerProvider provider, SpanSampler sampler, CountingSpanExporter exporter) {
+    private NodeTracing(
+            SdkTracerProvider provider, SpanSampler sampler, CountingSpanExporter exporter) {
         this.provider = provider;
         this.sampler = sampler;
         this.exporter = exporter;
@@ -88,7 +89,9 @@ public final class NodeTracing implements AutoCloseable {
                         // Every span that gets here is already sampled.
                         .setSampler(Sampler.alwaysOn())
                         .setSpanLimits(
-                                SpanLimits.builder().setMaxAttributeValueLength(MAX_ATTRIBUTE_LENGTH).build())
+                                SpanLimits.builder()
+                                        .setMaxAttributeValueLength(MAX_ATTRIBUTE_LENGTH)
+                                        .build())
                         .addSpanProcessor(
                                 BatchSpanProcessor.builder(exporter)
                                         .setScheduleDelay(EXPORT_DELAY)

@@ -9,7 +9,8 @@ import java.util.List;
 /// The package-private formats of coordination, for the golden-byte tests.
 public final class CoordinationFormats {
 
-    public static final RpcMethod<List<Long>, SessionHeartbeatResponse> HEARTBEATS = SessionHeartbeatResponse.rpcType(1);
+    public static final RpcMethod<List<Long>, SessionHeartbeatResponse> HEARTBEATS =
+            SessionHeartbeatResponse.rpcType(1);
 
     public static final List<GoldenFormat<?>> ALL =
             List.of(

@@ -46,15 +46,19 @@ public final class GatewayFormats {
     private static ByteBuffer encode(IdempotencyEntry entry) {
         HeaderFields fields = new HeaderFields();
         entry.headers.forEach(header -> fields.add(header.name, header.value));
-        DirectResponse response = entry.status == 0 ? null : new DirectResponse(entry.status, fields, entry.body);
-        return ByteBuffer.wrap(new ZnodeIdempotencyStore.Entry(entry.fingerprint, response).bytes());
+        DirectResponse response =
+                entry.status == 0 ? null : new DirectResponse(entry.status, fields, entry.body);
+        return ByteBuffer.wrap(
+                new ZnodeIdempotencyStore.Entry(entry.fingerprint, response).bytes());
     }
 
     private static IdempotencyEntry decode(ByteBuffer bytes) {
         ZnodeIdempotencyStore.Entry entry = ZnodeIdempotencyStore.Entry.of(bytes.array());
-        DirectResponse response = entry.response() == null ? DirectResponse.of(0) : entry.response();
+        DirectResponse response =
+                entry.response() == null ? DirectResponse.of(0) : entry.response();
         List<Header> headers = new ArrayList<>();
         response.fields().forEach((name, value) -> headers.add(new Header(name, value)));
-        return new IdempotencyEntry(entry.fingerprint(), response.status(), headers, response.body());
+        return new IdempotencyEntry(
+                entry.fingerprint(), response.status(), headers, response.body());
     }
 }

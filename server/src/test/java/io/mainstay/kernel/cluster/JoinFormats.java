@@ -86,7 +86,8 @@ public final class JoinFormats {
                         null,
                         null);
         return MembershipCheck.encodeResponse(
-                fields(MembershipCheck.encodeRequest(removal.removed() ? "removed" : "present")), members);
+                fields(MembershipCheck.encodeRequest(removal.removed() ? "removed" : "present")),
+                members);
     }
 
     private static String directoryId(ByteBuffer request) {

@@ -3,7 +3,6 @@ package io.mainstay.kernel.group;
 import io.mainstay.kernel.group.log.LogEntryCodec;
 import io.mainstay.kernel.group.proposal.LargePayload;
 import io.mainstay.kernel.group.transport.RaftFrame;
-
 import io.mainstay.server.golden.GoldenFormat;
 
 import java.nio.ByteBuffer;
@@ -48,7 +47,8 @@ public final class LargeCommandFormats {
     private static ByteBuffer encode(LargeEntry entry) {
         return switch (entry) {
             case Chunk e ->
-                    LogEntryCodec.encodeChunk(e.timeMs(), e.isBody(), e.position(), e.bytes().duplicate());
+                    LogEntryCodec.encodeChunk(
+                            e.timeMs(), e.isBody(), e.position(), e.bytes().duplicate());
             case Last e ->
                     proposal(e.head(), e.payloadBytes(), e.isBody())
                             .forwarded(e.origin(), e.number(), TERM, _ -> {})
@@ -91,7 +91,8 @@ public final class LargeCommandFormats {
                 int length = f.position() + f.chunk().remaining() + 1;
                 Proposal proposal = proposal(f.head(), length, f.isBody());
                 yield RaftFrame.largeProposal(
-                        RaftFrame.proposal(GROUP, INCARNATION, TERM, f.number(), 1, false, proposal),
+                        RaftFrame.proposal(
+                                GROUP, INCARNATION, TERM, f.number(), 1, false, proposal),
                         new RaftFrame.PayloadChunk(
                                 f.isBody(), length, f.position(), f.chunk().duplicate()));
             }

@@ -3,7 +3,6 @@ package io.mainstay.kernel.group;
 import io.mainstay.kernel.group.log.LogEntryCodec;
 import io.mainstay.kernel.group.snapshot.SnapshotServer;
 import io.mainstay.kernel.group.transport.RaftFrame;
-
 import io.mainstay.server.golden.GoldenFormat;
 
 import org.apache.kafka.common.message.VoteRequestData;
@@ -167,7 +166,8 @@ public final class RaftFormats {
                                     new OffsetAndEpoch(r.offset(), r.epoch()),
                                     0)
                             .flip();
-            case Repair r -> SnapshotServer.repairRequest(r.group(), r.from(), r.to(), r.maxBytes());
+            case Repair r ->
+                    SnapshotServer.repairRequest(r.group(), r.from(), r.to(), r.maxBytes());
         };
     }
 

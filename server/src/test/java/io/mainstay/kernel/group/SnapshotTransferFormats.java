@@ -1,10 +1,9 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.common.FieldReader;
 import io.mainstay.kernel.group.payload.PayloadBlock;
 import io.mainstay.kernel.group.payload.PayloadTransferRange;
 import io.mainstay.kernel.group.snapshot.SnapshotServer;
-
-import io.mainstay.common.FieldReader;
 import io.mainstay.server.golden.GoldenFormat;
 
 import org.apache.kafka.server.common.OffsetAndEpoch;
@@ -80,8 +79,10 @@ public final class SnapshotTransferFormats {
                     case Bodies r ->
                             SnapshotServer.payloadsRequest(
                                     group, snapshot, r.from(), r.to(), r.span(), r.maxBytes());
-                    case ListFiles _ -> SnapshotServer.requestHeader(SnapshotServer.FILES, group, snapshot, 0);
-                    case ReadFile r -> SnapshotServer.fileRequest(group, snapshot, r.name(), r.from());
+                    case ListFiles _ ->
+                            SnapshotServer.requestHeader(SnapshotServer.FILES, group, snapshot, 0);
+                    case ReadFile r ->
+                            SnapshotServer.fileRequest(group, snapshot, r.name(), r.from());
                 };
         return bytes.flip();
     }

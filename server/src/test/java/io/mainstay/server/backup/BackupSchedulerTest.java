@@ -2,9 +2,9 @@ package io.mainstay.server.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.common.backup.BackupHeader;
 import io.mainstay.common.backup.BackupFrame;
 import io.mainstay.common.backup.BackupFrameWriter;
+import io.mainstay.common.backup.BackupHeader;
 import io.mainstay.platform.Clock;
 
 import org.junit.jupiter.api.Test;

@@ -55,8 +55,7 @@ class ConfigCheckTest {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertThat(run("config check", "http.port=" + other.getLocalPort())).isEqualTo(2);
         }
-        assertThat(output.toString())
-                .contains("http.port: cannot listen on 127.0.0.1:");
+        assertThat(output.toString()).contains("http.port: cannot listen on 127.0.0.1:");
     }
 
     @Test

@@ -45,16 +45,21 @@ class DoctorTest {
     @Test
     void openFileLimitIsParsed() {
         String line = "Max open files            %s                 524288               files\n";
-        assertFinding(MachineChecks.checkOpenFiles(line.formatted("1024")), "open-files", Level.WARN);
-        assertFinding(MachineChecks.checkOpenFiles(line.formatted("65536")), "open-files", Level.OK);
-        assertFinding(MachineChecks.checkOpenFiles(line.formatted("unlimited")), "open-files", Level.OK);
+        assertFinding(
+                MachineChecks.checkOpenFiles(line.formatted("1024")), "open-files", Level.WARN);
+        assertFinding(
+                MachineChecks.checkOpenFiles(line.formatted("65536")), "open-files", Level.OK);
+        assertFinding(
+                MachineChecks.checkOpenFiles(line.formatted("unlimited")), "open-files", Level.OK);
         assertFinding(MachineChecks.checkOpenFiles(""), "open-files", Level.OK);
     }
 
     @Test
     void diskIsChecked(@TempDir Path directory) {
-        assertFinding(DiskChecks.checkSpace(100 << 20, 256 << 20, 64 << 20), "disk-space", Level.BAD);
-        assertFinding(DiskChecks.checkSpace(300 << 20, 256 << 20, 64 << 20), "disk-space", Level.WARN);
+        assertFinding(
+                DiskChecks.checkSpace(100 << 20, 256 << 20, 64 << 20), "disk-space", Level.BAD);
+        assertFinding(
+                DiskChecks.checkSpace(300 << 20, 256 << 20, 64 << 20), "disk-space", Level.WARN);
         assertFinding(DiskChecks.checkSyncLatency(50), "disk-sync", Level.WARN);
         Path missing = directory.resolve("missing");
         assertFinding(DiskChecks.checkWritable(missing, missing), "data-dir", Level.BAD);
@@ -76,8 +81,10 @@ class DoctorTest {
     @Test
     void expiringCertificateIsReportedEarly() {
         assertFinding(ConfigChecks.checkExpiry(NOW.minusSeconds(1), NOW), "tls", Level.BAD);
-        assertFinding(ConfigChecks.checkExpiry(NOW.plus(Duration.ofDays(13)), NOW), "tls", Level.WARN);
-        assertFinding(ConfigChecks.checkExpiry(NOW.plus(Duration.ofDays(15)), NOW), "tls", Level.OK);
+        assertFinding(
+                ConfigChecks.checkExpiry(NOW.plus(Duration.ofDays(13)), NOW), "tls", Level.WARN);
+        assertFinding(
+                ConfigChecks.checkExpiry(NOW.plus(Duration.ofDays(15)), NOW), "tls", Level.OK);
     }
 
     @Test

@@ -64,7 +64,8 @@ class NodeRunnerTest {
                             }
                             return started.getLast();
                         },
-                        ConfigLoader.load(null, Map.of("data.dir", directory.toString()), Map.of()));
+                        ConfigLoader.load(
+                                null, Map.of("data.dir", directory.toString()), Map.of()));
         Path ready = directory.resolve("ready.json");
         assertThat(running.start(ready)).containsEntry("http", "http://node:0");
         started.getFirst().restartRequested.complete("it gets copies");

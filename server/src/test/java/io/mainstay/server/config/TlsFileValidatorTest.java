@@ -123,6 +123,7 @@ class TlsFileValidatorTest {
                                 .generateKeyPair()
                                 .getPrivate()
                                 .getEncoded());
-        assertThat(problem(certificate, rsa)).contains("contains no key for the certificate's algorithm EC");
+        assertThat(problem(certificate, rsa))
+                .contains("contains no key for the certificate's algorithm EC");
     }
 }

@@ -1,8 +1,8 @@
 package io.mainstay.server.controller;
 
-import io.mainstay.server.health.RaftGroupReport;
-
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.server.health.RaftGroupReport;
 
 import org.junit.jupiter.api.Test;
 

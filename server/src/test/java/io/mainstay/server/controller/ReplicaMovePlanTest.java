@@ -1,14 +1,13 @@
 package io.mainstay.server.controller;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.kernel.cluster.ClusterMember;
+import io.mainstay.kernel.cluster.Impairment;
+import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.server.health.ClusterStatusSnapshot;
 import io.mainstay.server.health.NodeCapacity;
 import io.mainstay.server.health.RaftGroupReport;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.mainstay.kernel.cluster.Impairment;
-import io.mainstay.kernel.cluster.ClusterMember;
-import io.mainstay.kernel.group.GroupKind;
 
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +41,8 @@ class ReplicaMovePlanTest {
     private void member(int node, String zone, Map<String, String> attributes) {
         members.removeIf(member -> member.node() == node);
         members.add(
-                new ClusterMember(node, "n" + node, "d" + node, "", new TreeMap<>(attributes), zone, "", 1));
+                new ClusterMember(
+                        node, "n" + node, "d" + node, "", new TreeMap<>(attributes), zone, "", 1));
     }
 
     /// All nodes except `unreachable` respond, and all of `voters` have data replicas.
@@ -122,7 +122,8 @@ class ReplicaMovePlanTest {
     void requestedMoveIsValidated() {
         ClusterStatusSnapshot now = snapshot(0, 1, 2, 3);
         assertThat(ReplicaMovePlan.of(now, members, 1, 4).moves()).hasSize(1);
-        assertThat(ReplicaMovePlan.of(now, members, 4, 5).problem()).contains("has no data replicas");
+        assertThat(ReplicaMovePlan.of(now, members, 4, 5).problem())
+                .contains("has no data replicas");
         assertThat(ReplicaMovePlan.of(now, members, 1, 2).problem()).contains("already");
         setCapacity(4, 11, 0);
         assertThat(ReplicaMovePlan.of(now, members, 1, 4).problem()).contains("too small");
@@ -132,7 +133,8 @@ class ReplicaMovePlanTest {
 
     @Test
     void targetAcquiresImmediatelyAndOthersWait() {
-        assertThat(LocalReplicaManager.ticksBeforeAcquiring(snapshot(0, 1, 2, 3), members, 5)).isNegative();
+        assertThat(LocalReplicaManager.ticksBeforeAcquiring(snapshot(0, 1, 2, 3), members, 5))
+                .isNegative();
         member(1, "", Map.of("copies", "elsewhere"));
         member(5, "", Map.of("copies", "wanted"));
         ClusterStatusSnapshot now = snapshot(0, 1, 2, 3);
@@ -142,7 +144,8 @@ class ReplicaMovePlanTest {
                 .isNegative();
         member(5, "", Map.of());
         assertThat(LocalReplicaManager.ticksBeforeAcquiring(now, members, 5)).isGreaterThan(5);
-        assertThat(LocalReplicaManager.ticksBeforeAcquiring(snapshot(0, 2, 3, 5), members, 1)).isNegative();
+        assertThat(LocalReplicaManager.ticksBeforeAcquiring(snapshot(0, 2, 3, 5), members, 1))
+                .isNegative();
     }
 
     @Test
@@ -151,18 +154,21 @@ class ReplicaMovePlanTest {
         ClusterStatusSnapshot now = snapshot(0, 1, 2, 3).with(Set.of(), Map.of(1, low, 5, low));
 
         assertThat(ReplicaMovePlan.of(now, members, 1, 4).problem()).isEmpty();
-        assertThat(ReplicaMovePlan.of(now, members, 1, 5).problem()).isEqualTo("n5 is low on disk.");
+        assertThat(ReplicaMovePlan.of(now, members, 1, 5).problem())
+                .isEqualTo("n5 is low on disk.");
     }
 
     @Test
     void nextSpareWaitsWhileTheFirstRestarts() {
         member(1, "", Map.of("drained", "leaving 3"));
-        int whileItRuns = LocalReplicaManager.ticksBeforeAcquiring(snapshot(0, 1, 2, 3), members, 5);
+        int whileItRuns =
+                LocalReplicaManager.ticksBeforeAcquiring(snapshot(0, 1, 2, 3), members, 5);
         member(4, "", Map.of("copies", "wanted"));
 
         assertThat(LocalReplicaManager.ticksBeforeAcquiring(snapshot(4, 1, 2, 3), members, 5))
                 .isGreaterThan(whileItRuns);
-        assertThat(LocalReplicaManager.ticksBeforeAcquiring(snapshot(0, 1, 2, 3, 4), members, 5)).isNegative();
+        assertThat(LocalReplicaManager.ticksBeforeAcquiring(snapshot(0, 1, 2, 3, 4), members, 5))
+                .isNegative();
     }
 
     @Test

@@ -44,7 +44,8 @@ class GoldenBytesTest {
         Set<String> failures = Set.of();
         GoldenSample.read(format.name())
                 .forEach(old -> missing.removeAll(ValueDescriber.features(old.value())));
-        if (GoldenSample.RECORDING && (!missing.isEmpty() || GoldenSample.read(format.name()).isEmpty())) {
+        if (GoldenSample.RECORDING
+                && (!missing.isEmpty() || GoldenSample.read(format.name()).isEmpty())) {
             failures = SampleRecorder.recordValues(format);
         }
         List<GoldenSample> samples = GoldenSample.read(format.name());

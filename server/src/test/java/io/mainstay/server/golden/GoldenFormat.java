@@ -40,7 +40,8 @@ public record GoldenFormat<T>(
         return generic(name, type, encoder, reader);
     }
 
-    static <T> GoldenFormat<T> generic(String name, Type type, Encoder<T> encoder, Reader<T> reader) {
+    static <T> GoldenFormat<T> generic(
+            String name, Type type, Encoder<T> encoder, Reader<T> reader) {
         return new GoldenFormat<>(
                 name, type, encoder, (_, bytes) -> reader.read(bytes), _ -> 0, List.of(), Set.of());
     }

@@ -16,6 +16,15 @@ import io.mainstay.kernel.cluster.Placement;
 import io.mainstay.kernel.cluster.PlacementCommand;
 import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.cluster.SlotMap;
+import io.mainstay.messaging.queue.command.QueueCommand;
+import io.mainstay.messaging.queue.command.QueueCommandCodec;
+import io.mainstay.messaging.queue.state.QueueMachine;
+import io.mainstay.messaging.topology.command.TopologyCommand;
+import io.mainstay.messaging.topology.command.TopologyCommandCodec;
+import io.mainstay.messaging.topology.state.TopologyMachine;
+import io.mainstay.registry.command.RegistryCommand;
+import io.mainstay.registry.command.RegistryCommandCodec;
+import io.mainstay.registry.state.RegistryMachine;
 import io.mainstay.topics.command.AclCommand;
 import io.mainstay.topics.command.ConsumerGroupCommand;
 import io.mainstay.topics.command.GroupSettingCommand;
@@ -29,19 +38,10 @@ import io.mainstay.topics.state.AclsMachine;
 import io.mainstay.topics.state.ConsumerGroupsMachine;
 import io.mainstay.topics.state.GroupSettingsMachine;
 import io.mainstay.topics.state.PartitionsMachine;
+import io.mainstay.topics.state.ProducerTransactionsMachine;
 import io.mainstay.topics.state.QuotasMachine;
 import io.mainstay.topics.state.SharesMachine;
 import io.mainstay.topics.state.TopicsMachine;
-import io.mainstay.topics.state.ProducerTransactionsMachine;
-import io.mainstay.messaging.queue.command.QueueCommand;
-import io.mainstay.messaging.queue.command.QueueCommandCodec;
-import io.mainstay.messaging.queue.state.QueueMachine;
-import io.mainstay.messaging.topology.command.TopologyCommand;
-import io.mainstay.messaging.topology.command.TopologyCommandCodec;
-import io.mainstay.messaging.topology.state.TopologyMachine;
-import io.mainstay.registry.command.RegistryCommand;
-import io.mainstay.registry.command.RegistryCommandCodec;
-import io.mainstay.registry.state.RegistryMachine;
 import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionPolicy;
@@ -105,7 +105,9 @@ final class MachineCatalog {
                             GatewayCommandCodec::encode,
                             _ -> GatewayCommandCodec.LEVEL),
                     GoldenMachine.of(
-                                    () -> new TransactionMachine(new GlobalTransactionView(), _ -> {}),
+                                    () ->
+                                            new TransactionMachine(
+                                                    new GlobalTransactionView(), _ -> {}),
                                     GlobalTransactionCommand.class,
                                     TransactionCommandCodec::encode,
                                     TransactionCommandCodec::level)

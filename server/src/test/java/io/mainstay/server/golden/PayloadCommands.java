@@ -1,10 +1,10 @@
 package io.mainstay.server.golden;
 
+import io.mainstay.messaging.queue.command.QueueCommand;
+import io.mainstay.messaging.queue.command.QueueCommandCodec;
 import io.mainstay.topics.command.BatchHeader;
 import io.mainstay.topics.command.PartitionCommand;
 import io.mainstay.topics.command.PartitionCommandCodec;
-import io.mainstay.messaging.queue.command.QueueCommand;
-import io.mainstay.messaging.queue.command.QueueCommandCodec;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +24,8 @@ final class PayloadCommands {
             case QueueCommand.Publish c ->
                     QueueCommandCodec.writePublishHeader(
                             out, c.ttlMs(), c.bodyBytes(), c.targets(), c.targets().length / 2);
-            case QueueCommand.Chunk c -> QueueCommandCodec.writeChunkHeader(out, c.part(), c.upload());
+            case QueueCommand.Chunk c ->
+                    QueueCommandCodec.writeChunkHeader(out, c.part(), c.upload());
             case QueueCommand.PublishChunked c ->
                     QueueCommandCodec.writeChunkedHeader(
                             out,
@@ -58,7 +59,8 @@ final class PayloadCommands {
                     PartitionCommandCodec.checked(encode(c.append()), c.transaction(), c.check());
             case PartitionCommand.Open c -> PartitionCommandCodec.open(c.partition());
             case PartitionCommand.Delete c -> PartitionCommandCodec.delete(c.partition());
-            case PartitionCommand.Truncate c -> PartitionCommandCodec.truncate(c.partition(), c.from());
+            case PartitionCommand.Truncate c ->
+                    PartitionCommandCodec.truncate(c.partition(), c.from());
             case PartitionCommand.Rewrite c ->
                     PartitionCommandCodec.rewrite(
                             c.partition(), c.pass(), batch(c.baseOffset(), c.header()));

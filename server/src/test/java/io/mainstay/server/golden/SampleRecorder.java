@@ -123,7 +123,9 @@ final class SampleRecorder {
                                         && !taken.containsKey(kind)
                                         && i < MAX_COMMANDS / 2);
                 if ((example || wanted) && state.writtenVersion() <= maxVersion) {
-                    machine.factory().get().restore(state.writtenVersion(), GoldenSample.bytes(after));
+                    machine.factory()
+                            .get()
+                            .restore(state.writtenVersion(), GoldenSample.bytes(after));
                     entries.add(entry);
                     taken.merge(kind, grows ? 1 : 0, Integer::sum);
                     ValueDescriber.of(reply)

@@ -1,11 +1,10 @@
 package io.mainstay.server.health;
 
-import io.mainstay.server.controller.NodeRemovalPlan;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.cluster.Impairment;
 import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.server.controller.NodeRemovalPlan;
 
 import org.junit.jupiter.api.Test;
 
@@ -59,7 +58,9 @@ class ClusterStatusSnapshotTest {
         assertThat(two.stopMessage(1)).contains("it is the only voter");
         assertThat(two.canStop(2)).isTrue();
         assertThat(two.summary()).startsWith("Two nodes: without n1");
-        assertThat(two.state()).as("as safe as two can be").isEqualTo(ClusterStatusSnapshot.State.HEALTHY);
+        assertThat(two.state())
+                .as("as safe as two can be")
+                .isEqualTo(ClusterStatusSnapshot.State.HEALTHY);
     }
 
     @Test
@@ -98,7 +99,8 @@ class ClusterStatusSnapshotTest {
     private static ClusterStatusSnapshot five(Integer... up) {
         ClusterStatusSnapshot all = snapshot(5, List.of(1, 2, 3, 4, 5), up);
         Map<Integer, List<RaftGroupReport>> reports = new TreeMap<>(all.reports());
-        RaftGroupReport queues = new RaftGroupReport(QUEUES, "1", 1, up[0], List.of(1, 2, 3), 9, 10);
+        RaftGroupReport queues =
+                new RaftGroupReport(QUEUES, "1", 1, up[0], List.of(1, 2, 3), 9, 10);
         reports.replaceAll(
                 (node, facts) ->
                         node > 3 ? facts : List.of(meta(List.of(1, 2, 3, 4, 5), 20_000), queues));
@@ -108,11 +110,11 @@ class ClusterStatusSnapshotTest {
     @Test
     void twoOfFiveCanFailUnlessBothHaveDataReplicas() {
         assertThat(five(1, 2, 3, 4, 5).summary())
-                .isEqualTo(
-                        "Any one node may be lost, or two if one of them has no data replicas.");
+                .isEqualTo("Any one node may be lost, or two if one of them has no data replicas.");
         ClusterStatusSnapshot four = five(1, 3, 4, 5);
         assertThat(four.summary())
-                .isEqualTo("No node with data replicas may be lost at this moment: n2 is unreachable.");
+                .isEqualTo(
+                        "No node with data replicas may be lost at this moment: n2 is unreachable.");
         assertThat(four.canStop(5)).isTrue();
         assertThat(four.canStop(3)).isFalse();
         assertThat(five(1, 4, 5).summary())
@@ -125,7 +127,8 @@ class ClusterStatusSnapshotTest {
         Map<Integer, List<RaftGroupReport>> reports = new TreeMap<>(all.reports());
         reports.put(3, List.of(meta(List.of(1, 2, 3), 5_000)));
         ClusterStatusSnapshot late =
-                new ClusterStatusSnapshot(all.names(), reports, Map.of(2, 12_345L), Map.of(), Map.of());
+                new ClusterStatusSnapshot(
+                        all.names(), reports, Map.of(2, 12_345L), Map.of(), Map.of());
         assertThat(late.clockSkewMessage()).contains("n2 is 12.3 s ahead");
         assertThat(all.clockSkewMessage()).isEmpty();
         assertThat(late.lag(3)).isEqualTo(15_000);
@@ -157,7 +160,8 @@ class ClusterStatusSnapshotTest {
         assertThat(low.summary())
                 .startsWith("Any one node may be lost.")
                 .endsWith(" n3 is low on disk.");
-        assertThat(low.stopMessage(2)).endsWith("The cluster then depends on n3, which is low on disk.");
+        assertThat(low.stopMessage(2))
+                .endsWith("The cluster then depends on n3, which is low on disk.");
         assertThat(low.stopMessage(3)).doesNotContain("depend");
     }
 
@@ -176,7 +180,10 @@ class ClusterStatusSnapshotTest {
         List<RaftGroupReport> told = List.of(meta(List.of(1, 2), 7), queues().getFirst());
         NodeReport report =
                 new NodeReport(
-                        told, 1_700_000_000_000L, Map.of(QUEUES, 5L), new NodeCapacity(9, 8, 7, true));
+                        told,
+                        1_700_000_000_000L,
+                        Map.of(QUEUES, 5L),
+                        new NodeCapacity(9, 8, 7, true));
         assertThat(NodeReport.read(report.write())).isEqualTo(report);
         assertThat(report.clockOffsetMs(1_699_999_999_000L, 1_699_999_999_200L)).isEqualTo(900);
     }
@@ -184,7 +191,8 @@ class ClusterStatusSnapshotTest {
     @Test
     void nodeCanBeRemovedIfQuorumRemains() {
         ClusterStatusSnapshot three = snapshot(3, List.of(1, 2, 3), 1, 2, 3);
-        NodeRemovalPlan second = NodeRemovalPlan.of(three, 2, List.of(), nodes -> nodes < 3 ? 1 : 3);
+        NodeRemovalPlan second =
+                NodeRemovalPlan.of(three, 2, List.of(), nodes -> nodes < 3 ? 1 : 3);
         assertThat(second.problem()).isEmpty();
         assertThat(second.losesData()).isFalse();
         assertThat(second.steps())
@@ -192,8 +200,11 @@ class ClusterStatusSnapshotTest {
         assertThat(NodeRemovalPlan.of(three, 1, List.of(), nodes -> 1).losesData()).isTrue();
         ClusterStatusSnapshot lost = snapshot(3, List.of(1, 2, 3), 2, 3);
         assertThat(NodeRemovalPlan.of(lost, 1, List.of(), nodes -> 1).losesData()).isTrue();
-        assertThat(NodeRemovalPlan.of(lost, 2, List.of(), nodes -> 1).problem()).contains("n1 is unreachable");
-        assertThat(NodeRemovalPlan.of(snapshot(2, List.of(1), 1, 2), 1, List.of(), nodes -> 1).problem())
+        assertThat(NodeRemovalPlan.of(lost, 2, List.of(), nodes -> 1).problem())
+                .contains("n1 is unreachable");
+        assertThat(
+                        NodeRemovalPlan.of(snapshot(2, List.of(1), 1, 2), 1, List.of(), nodes -> 1)
+                                .problem())
                 .contains("it is the only voter");
     }
 }

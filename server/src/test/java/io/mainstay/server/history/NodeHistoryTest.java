@@ -110,13 +110,17 @@ class NodeHistoryTest {
         }
         advance(history, 2 * 24 * 720, 1);
         assertThat(size()).isEqualTo(size).isLessThan(2 << 20);
-        assertThat(times(history.query(NodeHistory.DAY_MS, NodeHistory.STEP_MS))).hasSizeBetween(719, 720);
+        assertThat(times(history.query(NodeHistory.DAY_MS, NodeHistory.STEP_MS)))
+                .hasSizeBetween(719, 720);
         assertThat(times(history.query(NodeHistory.DAY_MS, NodeHistory.LONG_STEP_MS)))
                 .hasSizeBetween(1439, 1440);
         assertThat(texts(history.query(3 * NodeHistory.DAY_MS, NodeHistory.STEP_MS)))
                 .hasSize(2_000)
                 .allMatch(text -> text.getBytes(StandardCharsets.UTF_8).length <= 340);
-        assertThat(texts(NodeHistory.open(disk, clock).query(3 * NodeHistory.DAY_MS, NodeHistory.STEP_MS)))
+        assertThat(
+                        texts(
+                                NodeHistory.open(disk, clock)
+                                        .query(3 * NodeHistory.DAY_MS, NodeHistory.STEP_MS)))
                 .isEqualTo(texts(history.query(3 * NodeHistory.DAY_MS, NodeHistory.STEP_MS)));
     }
 

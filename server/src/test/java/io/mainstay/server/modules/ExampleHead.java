@@ -1,8 +1,8 @@
 package io.mainstay.server.modules;
 
-import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
+import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
@@ -43,7 +43,8 @@ final class ExampleHead implements HeadFactory {
     @Override
     public List<SettingViolation> check(SettingValues values) {
         return values.text("probe.greeting").isBlank()
-                ? List.of(new SettingViolation("probe.greeting", "probe.greeting must not be empty"))
+                ? List.of(
+                        new SettingViolation("probe.greeting", "probe.greeting must not be empty"))
                 : List.of();
     }
 

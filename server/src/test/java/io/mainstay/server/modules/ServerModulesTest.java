@@ -32,7 +32,8 @@ import java.util.Map;
 class ServerModulesTest {
 
     private static final SettingsCatalog WITH_PROBE =
-            SettingsCatalog.of(ServerModules.MAINSTAY.with(ExampleDomain::new).with(new ExampleHead()));
+            SettingsCatalog.of(
+                    ServerModules.MAINSTAY.with(ExampleDomain::new).with(new ExampleHead()));
 
     @TempDir Path directory;
 
@@ -81,7 +82,8 @@ class ServerModulesTest {
 
     @Test
     void disabledHeadBindsNoPort() throws Exception {
-        try (ServerNode node = ServerNode.start(config(Map.of("probe.enabled", "false"), Map.of()))) {
+        try (ServerNode node =
+                ServerNode.start(config(Map.of("probe.enabled", "false"), Map.of()))) {
             assertThat(node.addresses()).isEmpty();
         }
     }
@@ -93,7 +95,8 @@ class ServerModulesTest {
         try (ServerSocket other = new ServerSocket()) {
             other.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), usual));
             Map<String, String> all = otherHeadsDisabled();
-            try (ServerNode node = ServerNode.start(ConfigLoader.load(WITH_PROBE, null, all, Map.of()))) {
+            try (ServerNode node =
+                    ServerNode.start(ConfigLoader.load(WITH_PROBE, null, all, Map.of()))) {
                 assertThat(node.addresses()).isEmpty();
             }
             all.put("probe.port", "" + usual);

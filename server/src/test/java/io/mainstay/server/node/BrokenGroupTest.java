@@ -3,19 +3,19 @@ package io.mainstay.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mainstay.coordination.api.Coordination;
+import io.mainstay.coordination.api.CoordinationTrees;
+import io.mainstay.coordination.api.CreateMode;
+import io.mainstay.coordination.api.WriteOutcome;
 import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.api.ZnodeChangeResult;
-import io.mainstay.coordination.api.Coordination;
-import io.mainstay.coordination.api.CreateMode;
-import io.mainstay.coordination.api.CoordinationTrees;
-import io.mainstay.coordination.api.WriteOutcome;
 import io.mainstay.coordination.tree.ZnodeAcl;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.Proposal;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.server.backup.NodeBackupWriter;
 
 import org.junit.jupiter.api.Test;
@@ -44,7 +44,8 @@ class BrokenGroupTest {
         return Objects.requireNonNull(core.services().get(CoordinationTrees.class).tree(number));
     }
 
-    private static boolean creates(NodeCore core, int tree, String path, int bytes) throws Exception {
+    private static boolean creates(NodeCore core, int tree, String path, int bytes)
+            throws Exception {
         CompletableFuture<WriteOutcome> outcome = new CompletableFuture<>();
         ZnodeChange create =
                 new ZnodeChange.Create(

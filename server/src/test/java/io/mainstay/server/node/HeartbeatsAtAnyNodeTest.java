@@ -8,15 +8,15 @@ import io.mainstay.kernel.cluster.AdvertisedPeerAddress;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.LeaseView;
-import io.mainstay.registry.api.ClientOrigin;
-import io.mainstay.registry.api.InstanceRegistration;
-import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RenewOutcome;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.server.config.ConfigException;
 import io.mainstay.server.config.ConfigLoader;
 import io.mainstay.server.modules.ServerModules;
@@ -56,7 +56,8 @@ class HeartbeatsAtAnyNodeTest {
         nodes.forEach(NodeCore::close);
     }
 
-    private NodeCore start(String name, Map<String, String> more) throws IOException, ConfigException {
+    private NodeCore start(String name, Map<String, String> more)
+            throws IOException, ConfigException {
         Map<String, String> all = new HashMap<>(more);
         all.put("data.dir", directory.resolve(name).toString());
         all.put("node.id", name);

@@ -47,7 +47,8 @@ final class InProcessCluster implements AutoCloseable {
     /// Restarts a node that was closed.
     ///
     /// @param overrides additional settings for this start
-    NodeCore restart(String name, Map<String, String> overrides) throws IOException, ConfigException {
+    NodeCore restart(String name, Map<String, String> overrides)
+            throws IOException, ConfigException {
         return start(name, overrides);
     }
 
@@ -56,7 +57,8 @@ final class InProcessCluster implements AutoCloseable {
         return start(name, Map.of(), SettingsCatalog.of(modules));
     }
 
-    private NodeCore start(String name, Map<String, String> overrides) throws IOException, ConfigException {
+    private NodeCore start(String name, Map<String, String> overrides)
+            throws IOException, ConfigException {
         return start(name, overrides, SettingsCatalog.mainstay());
     }
 

@@ -23,7 +23,8 @@ class LoggingSetupTest {
                         "no exchange '{}'",
                         null,
                         new Object[] {name});
-        return new String(LoggingSetup.encoder(context, json).encode(event), StandardCharsets.UTF_8);
+        return new String(
+                LoggingSetup.encoder(context, json).encode(event), StandardCharsets.UTF_8);
     }
 
     @Test

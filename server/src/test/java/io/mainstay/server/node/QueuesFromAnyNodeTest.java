@@ -136,8 +136,14 @@ class QueuesFromAnyNodeTest {
                     }
                 });
         DirectReplyForwarder here = from.services().get(Messaging.class).replyForwarder();
-        assertThat(this.<Boolean>call(told -> here.checkConsumer(there.localNodeId(), "asker", told))).isTrue();
-        assertThat(this.<Boolean>call(told -> here.checkConsumer(there.localNodeId(), "nobody", told))).isFalse();
+        assertThat(
+                        this.<Boolean>call(
+                                told -> here.checkConsumer(there.localNodeId(), "asker", told)))
+                .isTrue();
+        assertThat(
+                        this.<Boolean>call(
+                                told -> here.checkConsumer(there.localNodeId(), "nobody", told)))
+                .isFalse();
         for (int bodyBytes : new int[] {3, 2 << 20}) {
             byte[] none = {};
             ByteBuffer bytes = ByteBuffer.allocate(StoredMessage.bytes(none, none, 0, bodyBytes));

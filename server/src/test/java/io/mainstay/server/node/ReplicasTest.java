@@ -190,8 +190,12 @@ class ReplicasTest {
         NodeCore giving = cores.all().get(from);
         int groups = giving.groups().hosted(GroupKind.DATA).size();
         ClusterManager cluster = giving.cluster();
-        cluster.setReplicaPreference(giving.groups().nodeId(), ClusterMember.ReplicaPreference.ELSEWHERE).get(60, TimeUnit.SECONDS);
-        cluster.setReplicaPreference(cores.all().get(to).groups().nodeId(), ClusterMember.ReplicaPreference.WANTED)
+        cluster.setReplicaPreference(
+                        giving.groups().nodeId(), ClusterMember.ReplicaPreference.ELSEWHERE)
+                .get(60, TimeUnit.SECONDS);
+        cluster.setReplicaPreference(
+                        cores.all().get(to).groups().nodeId(),
+                        ClusterMember.ReplicaPreference.WANTED)
                 .get(60, TimeUnit.SECONDS);
         assertThat(giving.groups().removeDataReplicas()).as("nobody has them yet").isFalse();
         cores.all().get(to).groups().addDataReplicas(groups);
@@ -297,7 +301,10 @@ class ReplicasTest {
         await().atMost(TIMEOUT).until(() -> allVote(one));
         one.close();
         await().atMost(TIMEOUT)
-                .until(() -> messaging(two).isAvailable(queue) || messaging(three).isAvailable(queue));
+                .until(
+                        () ->
+                                messaging(two).isAvailable(queue)
+                                        || messaging(three).isAvailable(queue));
         NodeCore leader = status(two, queue).role() == RaftGroup.Role.LEADER ? two : three;
         consumeAll(leader, queue);
     }

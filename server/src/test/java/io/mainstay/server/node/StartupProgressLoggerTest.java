@@ -28,7 +28,8 @@ class StartupProgressLoggerTest {
     @Test
     void logsTheCurrentStepAndItsChanges() throws InterruptedException {
         AtomicInteger left = new AtomicInteger(7);
-        try (StartupProgressLogger watch = new StartupProgressLogger(Duration.ofMillis(1), logged::add)) {
+        try (StartupProgressLogger watch =
+                new StartupProgressLogger(Duration.ofMillis(1), logged::add)) {
             watch.step("reading the journal");
             assertThat(next("s: reading the journal")).startsWith("Still starting after ");
             watch.step(() -> "applying the log: " + left.get() + " entries left");

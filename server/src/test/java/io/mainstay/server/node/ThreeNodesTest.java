@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.RegisteredInstance;
-import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
-import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceRegistry;
 
 import org.junit.jupiter.api.AfterEach;
@@ -102,7 +102,8 @@ class ThreeNodesTest {
             assertThat(hasService(next, "before")).isTrue();
             register(next, "at-" + name);
         }
-        await().atMost(TIMEOUT).until(() -> hasService(one, "at-two") && hasService(one, "at-three"));
+        await().atMost(TIMEOUT)
+                .until(() -> hasService(one, "at-two") && hasService(one, "at-three"));
         await().atMost(TIMEOUT)
                 .until(() -> nodes.all().values().stream().allMatch(ThreeNodesTest::allVote));
         one.close();

@@ -7,8 +7,8 @@ import io.mainstay.coordination.api.IdSpan;
 import io.mainstay.coordination.api.LockOutcome;
 import io.mainstay.coordination.api.LockRequest;
 import io.mainstay.coordination.api.SessionOutcome;
-import io.mainstay.server.backup.NodeBackupWriter;
 import io.mainstay.server.backup.BackupRestorer;
+import io.mainstay.server.backup.NodeBackupWriter;
 import io.mainstay.server.config.ConfigLoader;
 import io.mainstay.server.config.SettingsCatalog;
 
@@ -88,13 +88,17 @@ class TokensAfterRestoreTest {
         }
         for (String name : new String[] {"first", "second"}) {
             // Without the trial start of the restore command, as if that had been killed.
-            BackupRestorer.restoreInto(directory.resolve(name), new ByteArrayInputStream(backup), name);
+            BackupRestorer.restoreInto(
+                    directory.resolve(name), new ByteArrayInputStream(backup), name);
             try (InProcessCluster cores = new InProcessCluster(directory, LONG_SESSIONS)) {
                 NodeCore restored = cores.start(name);
                 Coordination tree = restored.services().get(Coordination.class);
                 SessionOutcome.Open old = inBackup.session();
                 SessionOutcome attached =
-                        call(done -> tree.attachSession(old.session(), old.password(), 10_000, done));
+                        call(
+                                done ->
+                                        tree.attachSession(
+                                                old.session(), old.password(), 10_000, done));
                 assertThat(attached).isInstanceOf(SessionOutcome.Expired.class);
                 Issued now = issue(restored, "held");
                 assertAbove(now, last);

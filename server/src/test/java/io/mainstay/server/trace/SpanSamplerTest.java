@@ -97,11 +97,13 @@ class SpanSamplerTest {
     void pendingSpansAreLimitedByTheBudget() {
         SpanSampler source = new SpanSampler(NOOP_TRACER, 1, budget);
 
-        assertThat(source.start(source.spanBuilder("a", SpanKind.SERVER, Context.root()))).isNotNull();
+        assertThat(source.start(source.spanBuilder("a", SpanKind.SERVER, Context.root())))
+                .isNotNull();
         assertThat(source.start(source.spanBuilder("b", SpanKind.SERVER, Context.root()))).isNull();
         assertThat(source.rejected()).isEqualTo(1);
         budget.release(1);
-        assertThat(source.start(source.spanBuilder("c", SpanKind.SERVER, Context.root()))).isNotNull();
+        assertThat(source.start(source.spanBuilder("c", SpanKind.SERVER, Context.root())))
+                .isNotNull();
     }
 
     @ParameterizedTest

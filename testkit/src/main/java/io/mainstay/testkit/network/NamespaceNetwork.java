@@ -27,7 +27,8 @@ public final class NamespaceNetwork implements TestNetwork {
     private static final String NET = "127.77.0.";
 
     /// Creates a network namespace, and a PID namespace whose processes all die with the first one.
-    private static final String UNSHARE_COMMAND = "unshare --net --pid --mount-proc --fork --kill-child";
+    private static final String UNSHARE_COMMAND =
+            "unshare --net --pid --mount-proc --fork --kill-child";
 
     private static final String LOOPBACK =
             """
@@ -79,7 +80,8 @@ public final class NamespaceNetwork implements TestNetwork {
     ///
     /// @param directory the directory for the script
     public static Path isolatedJava(Path directory) {
-        return WrapperScript.write(directory.resolve("java-apart"), UNSHARE_COMMAND + " " + JavaProcess.sameJava());
+        return WrapperScript.write(
+                directory.resolve("java-apart"), UNSHARE_COMMAND + " " + JavaProcess.sameJava());
     }
 
     private TestHost createHost(int number, Path directory) {
@@ -127,7 +129,8 @@ public final class NamespaceNetwork implements TestNetwork {
     }
 
     private static String runInNamespace(long pid, String script) {
-        return SystemCommands.run(List.of("nsenter", "--net=/proc/" + pid + "/ns/net", "sh", "-c", script));
+        return SystemCommands.run(
+                List.of("nsenter", "--net=/proc/" + pid + "/ns/net", "sh", "-c", script));
     }
 
     @Override

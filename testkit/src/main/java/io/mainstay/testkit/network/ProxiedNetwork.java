@@ -1,8 +1,8 @@
 package io.mainstay.testkit.network;
 
 import io.mainstay.testkit.FaultProxy;
-import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.JavaProcess;
+import io.mainstay.testkit.ReservedPorts;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -42,14 +42,17 @@ public final class ProxiedNetwork implements TestNetwork {
                     links.put(
                             linkAddress(from, to),
                             FaultProxy.open(
-                                    new InetSocketAddress(address(linkAddress(from, to)), ports.get(to)),
+                                    new InetSocketAddress(
+                                            address(linkAddress(from, to)), ports.get(to)),
                                     ports.get(to)));
                 }
             }
             hosts.add(
                     new TestHost(
                             JavaProcess.sameJava(),
-                            List.of("-Djdk.net.hosts.file=" + writeHostsFile(from, size, directory)),
+                            List.of(
+                                    "-Djdk.net.hosts.file="
+                                            + writeHostsFile(from, size, directory)),
                             "127.0.0.1",
                             hostName(from) + ":" + ports.get(from)));
         }

@@ -1,7 +1,7 @@
 package io.mainstay.testkit.network;
 
-import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.JavaProcess;
+import io.mainstay.testkit.ReservedPorts;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -21,6 +21,9 @@ public record TestHost(Path java, List<String> flags, String address, String pee
     /// Returns this machine itself, whose links cannot be cut.
     public static TestHost local() {
         return new TestHost(
-                JavaProcess.sameJava(), List.of(), "127.0.0.1", "127.0.0.1:" + ReservedPorts.reserve());
+                JavaProcess.sameJava(),
+                List.of(),
+                "127.0.0.1",
+                "127.0.0.1:" + ReservedPorts.reserve());
     }
 }

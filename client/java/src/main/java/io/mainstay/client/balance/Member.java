@@ -68,7 +68,8 @@ public final class Member {
         }
 
         /// @return whether this failure newly ejected the instance
-        synchronized boolean onFailure(Failure failure, boolean trial, Ejection rules, long nowNanos) {
+        synchronized boolean onFailure(
+                Failure failure, boolean trial, Ejection rules, long nowNanos) {
             if (failure == Failure.RESPONSE && !trial && ++badResponses < rules.responses()) {
                 return false;
             }

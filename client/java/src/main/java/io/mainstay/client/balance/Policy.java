@@ -82,7 +82,8 @@ public interface Policy {
             int best = 0;
             double bestScore = Double.NEGATIVE_INFINITY;
             for (int i = 0; i < members.length; i++) {
-                double share = StableHash.toUnitInterval(StableHash.mix(keyHash ^ members[i].hash()));
+                double share =
+                        StableHash.toUnitInterval(StableHash.mix(keyHash ^ members[i].hash()));
                 double score = members[i].instance().weight() / -Math.log(share);
                 if (score > bestScore) {
                     bestScore = score;

@@ -117,7 +117,8 @@ final class AbandonableAttempt<T> implements Runnable {
     }
 
     @SuppressWarnings(
-            "EmptyCatch") // The connection is closed regardless, and no caller is waiting for the response.
+            "EmptyCatch") // The connection is closed regardless, and no caller is waiting for the
+                          // response.
     static void closeQuietly(@Nullable Object response) {
         if (response instanceof AutoCloseable closeable) {
             try {

@@ -106,7 +106,9 @@ public final class CallPolicies implements AutoCloseable {
     private void warnOnce(String reason) {
         if (!warned) {
             LOG.warn(
-                    "Cannot fetch call policies from {}; keeping the cached policies: {}", node, reason);
+                    "Cannot fetch call policies from {}; keeping the cached policies: {}",
+                    node,
+                    reason);
         }
         warned = true;
     }

@@ -106,13 +106,15 @@ final class CircuitBreakerBulkhead {
     /// (half-open).
     ///
     /// @return whether this attempt is the trial call
-    synchronized boolean admitAttempt(String service, CallPolicy policy) throws CallRefusedException {
+    synchronized boolean admitAttempt(String service, CallPolicy policy)
+            throws CallRefusedException {
         if (policy.window() == 0 || !open) {
             return false;
         }
         if (trialInFlight || openUntilNanos - System.nanoTime() > 0) {
             throw new CallRefusedException(
-                    service + " was not called: its circuit breaker is open after too many failures");
+                    service
+                            + " was not called: its circuit breaker is open after too many failures");
         }
         trialInFlight = true;
         return true;

@@ -72,14 +72,16 @@ public final class GuardedCall implements AutoCloseable {
         trial = state.admitAttempt(service, policy);
         attempts++;
         long remainingMs = remainingMs();
-        long maxMs = policy.answerMs() == 0 ? remainingMs : Math.min(remainingMs, policy.answerMs());
+        long maxMs =
+                policy.answerMs() == 0 ? remainingMs : Math.min(remainingMs, policy.answerMs());
         return maxMs == UNBOUNDED ? 0 : Math.max(1, maxMs);
     }
 
     /// Returns the time left for all remaining attempts, or [#UNBOUNDED].
     private long remainingMs() {
         return Math.min(
-                served.leftMs(), policy.totalMs() == 0 ? UNBOUNDED : policy.totalMs() - elapsedMs());
+                served.leftMs(),
+                policy.totalMs() == 0 ? UNBOUNDED : policy.totalMs() - elapsedMs());
     }
 
     /// Returns the headers to send with the current attempt: the time left until the deadline and,

@@ -163,7 +163,8 @@ public final class GuardedCalls {
         return fallback.apply(configured);
     }
 
-    private static GuardedCall awaitPermit(CompletableFuture<GuardedCall> permit) throws IOException {
+    private static GuardedCall awaitPermit(CompletableFuture<GuardedCall> permit)
+            throws IOException {
         try {
             return permit.get();
         } catch (InterruptedException interruption) {

@@ -82,7 +82,9 @@ public final class ServedRequest {
     /// Returns the milliseconds left until the caller's deadline: [Long#MAX_VALUE] if there is no
     /// deadline, and 0 or less if it has passed.
     public long leftMs() {
-        return maxMs == 0 ? Long.MAX_VALUE : maxMs - (System.nanoTime() - receivedNanos) / 1_000_000;
+        return maxMs == 0
+                ? Long.MAX_VALUE
+                : maxMs - (System.nanoTime() - receivedNanos) / 1_000_000;
     }
 
     /// Returns the attempt number, starting at 1. It includes retries by any upstream caller.

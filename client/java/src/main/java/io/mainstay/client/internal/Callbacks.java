@@ -39,7 +39,9 @@ public final class Callbacks implements AutoCloseable {
                         try {
                             callback.run();
                         } catch (RuntimeException | Error e) {
-                            LOG.warn("A Mainstay client listener threw an exception; the listener stays registered", e);
+                            LOG.warn(
+                                    "A Mainstay client listener threw an exception; the listener stays registered",
+                                    e);
                         }
                     });
         } catch (RejectedExecutionException closed) {
@@ -56,7 +58,9 @@ public final class Callbacks implements AutoCloseable {
         }
         try {
             if (!executor.awaitTermination(CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
-                LOG.warn("A listener did not return within {} ms of closing the client", CLOSE_TIMEOUT_MS);
+                LOG.warn(
+                        "A listener did not return within {} ms of closing the client",
+                        CLOSE_TIMEOUT_MS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -82,8 +82,7 @@ public final class GrpcTransport implements Transport {
                         () ->
                                 listener.ended(
                                         true,
-                                        "Cannot load the trusted certificates: "
-                                                + e.getMessage()));
+                                        "Cannot load the trusted certificates: " + e.getMessage()));
                 return new NoOpStream();
             }
         }

@@ -90,7 +90,8 @@ public final class Link {
         cache = new ViewCache(loop, callbacks, options.cacheDirectory(), options.namespace());
         registrations = new RegistrationTracker(loop, this::send);
         subscriptions = new SubscriptionTracker(loop, this::send, cache, callbacks);
-        reconnectBackoff = new ReconnectBackoff(loop, RECONNECT_BACKOFF_MS, options.maxBackOff().toMillis());
+        reconnectBackoff =
+                new ReconnectBackoff(loop, RECONNECT_BACKOFF_MS, options.maxBackOff().toMillis());
         rejectionBackoff =
                 new ReconnectBackoff(
                         loop,
@@ -396,11 +397,23 @@ public final class Link {
         addressIndex++;
         long delayMs = rejected ? rejectionBackoff.nextMs() : reconnectBackoff.nextMs();
         if (rejected) {
-            LOG.error("Node {} rejected this client: {} Retrying in {} ms", state.address(), reason, delayMs);
+            LOG.error(
+                    "Node {} rejected this client: {} Retrying in {} ms",
+                    state.address(),
+                    reason,
+                    delayMs);
         } else if (wasConnected) {
-            LOG.warn("Lost the connection to {}: {} Retrying in {} ms", state.address(), reason, delayMs);
+            LOG.warn(
+                    "Lost the connection to {}: {} Retrying in {} ms",
+                    state.address(),
+                    reason,
+                    delayMs);
         } else {
-            LOG.info("Could not connect to {}: {} Retrying in {} ms", state.address(), reason, delayMs);
+            LOG.info(
+                    "Could not connect to {}: {} Retrying in {} ms",
+                    state.address(),
+                    reason,
+                    delayMs);
         }
         setPhase(rejected ? Phase.REFUSED : Phase.WAITING, reason);
         int now = generation;

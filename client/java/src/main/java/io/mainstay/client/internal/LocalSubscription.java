@@ -25,7 +25,8 @@ final class LocalSubscription implements Subscription {
     private volatile ServiceView view;
     private volatile boolean closed;
 
-    LocalSubscription(SubscriptionTracker tracker, String service, Selector selector, Callbacks callbacks) {
+    LocalSubscription(
+            SubscriptionTracker tracker, String service, Selector selector, Callbacks callbacks) {
         this.tracker = tracker;
         this.service = service;
         this.selector = selector;

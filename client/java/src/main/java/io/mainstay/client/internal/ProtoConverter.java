@@ -44,7 +44,8 @@ final class ProtoConverter {
     static Instance instance(io.mainstay.registry.v1.Instance message) {
         String ip = message.getIp().isBlank() ? message.getHost() : message.getIp();
         // Clients of other protocols may register an instance without a host.
-        String host = !message.getHost().isBlank() ? message.getHost() : ip.isBlank() ? "unknown" : ip;
+        String host =
+                !message.getHost().isBlank() ? message.getHost() : ip.isBlank() ? "unknown" : ip;
         return new Instance(
                 message.getService(),
                 message.getInstanceId(),

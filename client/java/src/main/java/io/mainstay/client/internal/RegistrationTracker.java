@@ -67,7 +67,8 @@ final class RegistrationTracker {
                     if (closed) {
                         return;
                     }
-                    TrackedRegistration previous = registrations.put(registration.key, registration);
+                    TrackedRegistration previous =
+                            registrations.put(registration.key, registration);
                     if (previous != null) {
                         previous.onReplaced();
                     }
@@ -96,7 +97,8 @@ final class RegistrationTracker {
         waiting.forEach(
                 drain ->
                         drain.completeExceptionally(
-                                new RefusedException("The connection was lost before the node responded.")));
+                                new RefusedException(
+                                        "The connection was lost before the node responded.")));
     }
 
     /// Fails all pending futures, because no more responses will arrive.
@@ -354,7 +356,9 @@ final class RegistrationTracker {
     /// Returns the desired instances, for tests and debugging.
     List<Instance> desiredInstances() {
         List<Instance> all = new ArrayList<>();
-        registrations.values().stream().filter(registration -> !registration.cancelled).forEach(w -> all.add(w.desired));
+        registrations.values().stream()
+                .filter(registration -> !registration.cancelled)
+                .forEach(w -> all.add(w.desired));
         return all;
     }
 }

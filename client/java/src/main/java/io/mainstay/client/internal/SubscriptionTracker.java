@@ -55,7 +55,8 @@ final class SubscriptionTracker {
 
     private String clusterId = "";
 
-    SubscriptionTracker(Loop loop, Consumer<ClientFrame> sender, ViewCache cache, Callbacks callbacks) {
+    SubscriptionTracker(
+            Loop loop, Consumer<ClientFrame> sender, ViewCache cache, Callbacks callbacks) {
         this.loop = loop;
         this.sender = sender;
         this.cache = cache;
@@ -68,7 +69,8 @@ final class SubscriptionTracker {
             throw new IllegalArgumentException(
                     "A service name must have 1 to %d characters.".formatted(MAX_NAME_CHARS));
         }
-        LocalSubscription subscription = new LocalSubscription(this, name.toLowerCase(Locale.ROOT), selector, callbacks);
+        LocalSubscription subscription =
+                new LocalSubscription(this, name.toLowerCase(Locale.ROOT), selector, callbacks);
         loop.execute(() -> add(subscription));
         return subscription;
     }
@@ -88,7 +90,8 @@ final class SubscriptionTracker {
                 services.computeIfAbsent(
                         subscription.service(),
                         name -> {
-                            SubscribedService created = new SubscribedService(name, subscription.selector());
+                            SubscribedService created =
+                                    new SubscribedService(name, subscription.selector());
                             cache.load(name, subscription.selector()).ifPresent(created::restore);
                             if (unsubscribed.contains(name)) {
                                 created.markSelectorChanged();
@@ -118,7 +121,9 @@ final class SubscriptionTracker {
                                 ClientFrame.newBuilder()
                                         .setUnsubscribe(
                                                 Unsubscribe.newBuilder()
-                                                        .setService(ProtoConverter.service(subscription.service())))
+                                                        .setService(
+                                                                ProtoConverter.service(
+                                                                        subscription.service())))
                                         .build());
                     }
                 });
@@ -334,7 +339,8 @@ final class SubscriptionTracker {
                 wireInstances.remove(removedId);
                 instances.remove(removedId);
             }
-            instancesChanged |= update.getFull() || update.getPutCount() + update.getRemovedCount() > 0;
+            instancesChanged |=
+                    update.getFull() || update.getPutCount() + update.getRemovedCount() > 0;
             revision = update.getToRevision();
             return ApplyResult.APPLIED;
         }

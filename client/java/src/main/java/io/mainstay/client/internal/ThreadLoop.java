@@ -66,7 +66,9 @@ public final class ThreadLoop implements Loop, AutoCloseable {
             try {
                 work.run();
             } catch (RuntimeException | Error e) {
-                LOG.error("Unexpected error in the Mainstay client (a bug); the event loop continues", e);
+                LOG.error(
+                        "Unexpected error in the Mainstay client (a bug); the event loop continues",
+                        e);
             }
         };
     }

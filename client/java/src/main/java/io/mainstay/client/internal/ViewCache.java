@@ -87,11 +87,7 @@ final class ViewCache {
         } catch (NoSuchFileException none) {
             return Optional.empty();
         } catch (IOException e) {
-            LOG.warn(
-                    "Ignoring the cached view of {} in {}: {}",
-                    service,
-                    file,
-                    e.getMessage());
+            LOG.warn("Ignoring the cached view of {} in {}: {}", service, file, e.getMessage());
             return Optional.empty();
         }
     }

@@ -96,7 +96,8 @@ final class CoordinationApiClient {
         private Matcher field(String name, String value) {
             Matcher found = Pattern.compile("\"" + name + "\":" + value).matcher(body);
             if (!found.find()) {
-                throw new LockException("The node's response lacks the field " + name + ": " + body);
+                throw new LockException(
+                        "The node's response lacks the field " + name + ": " + body);
             }
             return found;
         }
@@ -146,7 +147,8 @@ final class CoordinationApiClient {
         try {
             HttpResponse<String> httpResponse =
                     http.send(
-                            request(nodeIndex, method, path, body, timeout), BodyHandlers.ofString());
+                            request(nodeIndex, method, path, body, timeout),
+                            BodyHandlers.ofString());
             response = new Response(httpResponse.statusCode(), httpResponse.body());
         } catch (IOException e) {
             response = new Response(0, String.valueOf(e.getMessage()));
@@ -167,8 +169,12 @@ final class CoordinationApiClient {
     boolean callUninterruptibly(String method, String path) {
         int nodeIndex = currentNode.get();
         boolean responded =
-                http.sendAsync(request(nodeIndex, method, path, "", REQUEST_TIMEOUT), BodyHandlers.ofString())
-                        .thenApply(httpResponse -> !new Response(httpResponse.statusCode(), "").isRetryable())
+                http.sendAsync(
+                                request(nodeIndex, method, path, "", REQUEST_TIMEOUT),
+                                BodyHandlers.ofString())
+                        .thenApply(
+                                httpResponse ->
+                                        !new Response(httpResponse.statusCode(), "").isRetryable())
                         .completeOnTimeout(false, CONNECT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                         .exceptionally(e -> false)
                         .join();

@@ -122,7 +122,11 @@ public final class LockClient implements AutoCloseable {
     public List<String> members(String group) throws InterruptedException {
         Response response =
                 api.call(
-                        "GET", "groups/" + CoordinationApiClient.encodeSegment(group) + "?changedAfter=-1&waitMs=1", "");
+                        "GET",
+                        "groups/"
+                                + CoordinationApiClient.encodeSegment(group)
+                                + "?changedAfter=-1&waitMs=1",
+                        "");
         response.throwIfFailed();
         return response.strings("data");
     }
@@ -130,7 +134,10 @@ public final class LockClient implements AutoCloseable {
     /// Adds to a counter and returns its new value. A failed call may still have been applied.
     public long count(String name, int delta) throws InterruptedException {
         Response response =
-                api.call("POST", "counters/" + CoordinationApiClient.encodeSegment(name), "{\"add\":" + delta + "}");
+                api.call(
+                        "POST",
+                        "counters/" + CoordinationApiClient.encodeSegment(name),
+                        "{\"add\":" + delta + "}");
         response.throwIfFailed();
         return response.number("value");
     }
@@ -158,7 +165,10 @@ public final class LockClient implements AutoCloseable {
     /// @param keys at most 10,000 per call
     public void remember(String filter, int expected, Collection<String> keys)
             throws InterruptedException {
-        String all = keys.stream().map(CoordinationApiClient::quoteJson).collect(Collectors.joining(","));
+        String all =
+                keys.stream()
+                        .map(CoordinationApiClient::quoteJson)
+                        .collect(Collectors.joining(","));
         api.call(
                         "POST",
                         "filters/" + CoordinationApiClient.encodeSegment(filter),
@@ -172,7 +182,10 @@ public final class LockClient implements AutoCloseable {
         Response response =
                 api.call(
                         "GET",
-                        "filters/" + CoordinationApiClient.encodeSegment(filter) + "?key=" + CoordinationApiClient.encodeSegment(key),
+                        "filters/"
+                                + CoordinationApiClient.encodeSegment(filter)
+                                + "?key="
+                                + CoordinationApiClient.encodeSegment(key),
                         "");
         response.throwIfFailed();
         return response.body().contains("\"mayHave\":true");
@@ -224,7 +237,8 @@ public final class LockClient implements AutoCloseable {
                                     of,
                                     CoordinationApiClient.quoteJson(data),
                                     Math.max(0, Math.min(remainingMs, MAX_WAIT_PER_REQUEST_MS)));
-            Response response = api.call("PUT", "locks/" + CoordinationApiClient.encodeSegment(name), body);
+            Response response =
+                    api.call("PUT", "locks/" + CoordinationApiClient.encodeSegment(name), body);
             if (response.status() == 200) {
                 return Optional.of(lockSession.newHeldLock(name, holder, response.number("token")));
             }

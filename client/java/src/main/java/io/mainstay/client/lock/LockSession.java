@@ -52,11 +52,14 @@ final class LockSession implements AutoCloseable {
         heartbeatThread.start();
     }
 
-    static LockSession open(CoordinationApiClient api, Duration requestedTimeout) throws InterruptedException {
+    static LockSession open(CoordinationApiClient api, Duration requestedTimeout)
+            throws InterruptedException {
         long sentNanos = System.nanoTime();
-        Response response = api.call("POST", "sessions", "{\"timeoutMs\":" + requestedTimeout.toMillis() + "}");
+        Response response =
+                api.call("POST", "sessions", "{\"timeoutMs\":" + requestedTimeout.toMillis() + "}");
         response.throwIfFailed();
-        return new LockSession(api, response.string("session"), response.number("timeoutMs"), sentNanos);
+        return new LockSession(
+                api, response.string("session"), response.number("timeoutMs"), sentNanos);
     }
 
     String id() {
@@ -71,14 +74,16 @@ final class LockSession implements AutoCloseable {
         try {
             while (!isLost()) {
                 String releasePath = pendingReleases.poll(pauseMs, TimeUnit.MILLISECONDS);
-                if (releasePath != null && api.call("DELETE", releasePath, "", interval).isRetryable()) {
+                if (releasePath != null
+                        && api.call("DELETE", releasePath, "", interval).isRetryable()) {
                     pendingReleases.add(releasePath);
                     Thread.sleep(RETRY_MS);
                 }
                 long sentNanos = System.nanoTime();
                 if (sentNanos - nextHeartbeatNanos >= 0) {
                     Response response = api.call("PUT", "sessions/" + id, "", interval);
-                    nextHeartbeatNanos = sentNanos + (response.isRetryable() ? RETRY_NANOS : interval.toNanos());
+                    nextHeartbeatNanos =
+                            sentNanos + (response.isRetryable() ? RETRY_NANOS : interval.toNanos());
                     if (response.status() == 200) {
                         lastRenewedNanos = sentNanos;
                     } else if (response.status() == 404) {
@@ -87,7 +92,8 @@ final class LockSession implements AutoCloseable {
                 }
                 pauseMs = Math.max(0, (nextHeartbeatNanos - System.nanoTime()) / 1_000_000 + 1);
             }
-            LOG.warn("Lock session lost: no heartbeat was confirmed within the session timeout; other clients may now hold its locks");
+            LOG.warn(
+                    "Lock session lost: no heartbeat was confirmed within the session timeout; other clients may now hold its locks");
             markLost();
         } catch (InterruptedException closed) {
             markLost();
@@ -126,7 +132,13 @@ final class LockSession implements AutoCloseable {
 
     /// Releases a lock. Retries in the background until a node confirms it or the session is over.
     void release(String name, String holder) {
-        String path = "locks/" + CoordinationApiClient.encodeSegment(name) + "?session=" + id + "&holder=" + holder;
+        String path =
+                "locks/"
+                        + CoordinationApiClient.encodeSegment(name)
+                        + "?session="
+                        + id
+                        + "&holder="
+                        + holder;
         if (!isLost() && !api.callUninterruptibly("DELETE", path)) {
             pendingReleases.add(path);
         }

@@ -59,8 +59,8 @@ public final class SharedCache {
         return loadAndStore(key, response.string("load"), maker);
     }
 
-    private <E extends Exception> @Nullable String loadAndStore(String key, String token, Maker<E> maker)
-            throws E, InterruptedException {
+    private <E extends Exception> @Nullable String loadAndStore(
+            String key, String token, Maker<E> maker) throws E, InterruptedException {
         boolean loaded = false;
         try {
             String value = maker.make();
@@ -71,11 +71,15 @@ public final class SharedCache {
                     path + CoordinationApiClient.encodeSegment(key),
                     "{\"value\":%s,\"ttlMs\":%d,\"load\":\"%s\"}"
                             .formatted(
-                                    value == null ? "null" : CoordinationApiClient.quoteJson(value), ttlMs, token));
+                                    value == null ? "null" : CoordinationApiClient.quoteJson(value),
+                                    ttlMs,
+                                    token));
             return value;
         } finally {
             if (!loaded) {
-                api.callUninterruptibly("DELETE", path + CoordinationApiClient.encodeSegment(key) + "?load=" + token);
+                api.callUninterruptibly(
+                        "DELETE",
+                        path + CoordinationApiClient.encodeSegment(key) + "?load=" + token);
             }
         }
     }

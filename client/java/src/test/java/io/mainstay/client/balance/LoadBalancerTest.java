@@ -82,7 +82,8 @@ class LoadBalancerTest {
                 instance("none").weight(0).build(),
                 instance("one").weight(10).build(),
                 instance("three").weight(30).build());
-        Map<String, Integer> shares = countPicks(balancer(Policy.weighted(random::nextDouble)), 40_000);
+        Map<String, Integer> shares =
+                countPicks(balancer(Policy.weighted(random::nextDouble)), 40_000);
         assertThat(shares).containsOnlyKeys("one", "three");
         assertThat(shares.get("three")).isBetween(29_500, 30_500);
     }
@@ -161,7 +162,9 @@ class LoadBalancerTest {
         advance(Duration.ofMillis(1));
         Pick unknown = balancer.pick().orElseThrow();
         unknown.close();
-        assertThat(callOnce(balancer)).as("a trial without an outcome is tried again").isEqualTo("a");
+        assertThat(callOnce(balancer))
+                .as("a trial without an outcome is tried again")
+                .isEqualTo("a");
         assertThat(countPicks(balancer, 20)).containsOnlyKeys("a", "b");
     }
 
@@ -173,7 +176,9 @@ class LoadBalancerTest {
                         .ejecting(new Ejection(3, Duration.ofSeconds(1), Duration.ofSeconds(30)));
         fail(balancer, "a", Failure.RESPONSE);
         fail(balancer, "a", Failure.RESPONSE);
-        assertThat(countPicks(balancer, 10)).as("a success ends the row").containsOnlyKeys("a", "b");
+        assertThat(countPicks(balancer, 10))
+                .as("a success ends the row")
+                .containsOnlyKeys("a", "b");
         for (int i = 0; i < 3; i++) {
             fail(balancer, "a", Failure.RESPONSE);
         }
@@ -187,7 +192,9 @@ class LoadBalancerTest {
         fail(balancer, "a", Failure.CONNECTION);
         fail(balancer, "b", Failure.CONNECTION);
         assertThat(balancer.pick()).isPresent();
-        setInstances(Instance.of("orders", "a", "elsewhere.example", 8080).build(), instance("b").build());
+        setInstances(
+                Instance.of("orders", "a", "elsewhere.example", 8080).build(),
+                instance("b").build());
         assertThat(countPicks(balancer, 10)).containsOnlyKeys("a");
     }
 

@@ -77,7 +77,8 @@ class GuardedCallsTest {
             }
             assertThatThrownBy(() -> call("GET", 200))
                     .isInstanceOf(CallRefusedException.class)
-                    .hasMessage("orders was not called: the deadline of the incoming request has passed");
+                    .hasMessage(
+                            "orders was not called: the deadline of the incoming request has passed");
         }
     }
 
@@ -192,7 +193,8 @@ class GuardedCallsTest {
             // The late response is closed.
             closed.await();
             policy.set(CallPolicy.of("{\"mostRunning\":1,\"mostWaiting\":1,\"waitMs\":60000}"));
-            assertThat(abandoning.call("orders", "GET", () -> 200, Integer::intValue)).isEqualTo(200);
+            assertThat(abandoning.call("orders", "GET", () -> 200, Integer::intValue))
+                    .isEqualTo(200);
         } finally {
             end.countDown();
             threads.shutdown();

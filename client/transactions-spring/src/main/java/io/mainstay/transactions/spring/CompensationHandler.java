@@ -26,7 +26,10 @@ final class CompensationHandler {
     private final SpringJsonCodec json;
 
     CompensationHandler(
-            SagaStepRegistry steps, BeanFactory beans, Supplier<TransactionalBarrierRunner> barrierRunner, SpringJsonCodec json) {
+            SagaStepRegistry steps,
+            BeanFactory beans,
+            Supplier<TransactionalBarrierRunner> barrierRunner,
+            SpringJsonCodec json) {
         this.steps = steps;
         this.beans = beans;
         this.barrierRunner = barrierRunner;
@@ -37,7 +40,8 @@ final class CompensationHandler {
         String name = request.pathVariable("step");
         SagaStep step = steps.findByName(name);
         if (step == null) {
-            return textResponse(HttpStatus.NOT_FOUND, "Unknown saga step in this version of the application");
+            return textResponse(
+                    HttpStatus.NOT_FOUND, "Unknown saga step in this version of the application");
         }
         Barrier barrier;
         try {
@@ -47,7 +51,8 @@ final class CompensationHandler {
         }
         String payload = request.body(String.class);
         try {
-            barrierRunner.get()
+            barrierRunner
+                    .get()
                     .run(
                             barrier,
                             () -> {
@@ -60,7 +65,8 @@ final class CompensationHandler {
                 throw error;
             }
             LOG.warn("Compensation of saga step {} failed; the node will retry", name, failed);
-            return textResponse(HttpStatus.INTERNAL_SERVER_ERROR, String.valueOf(failed.getMessage()));
+            return textResponse(
+                    HttpStatus.INTERNAL_SERVER_ERROR, String.valueOf(failed.getMessage()));
         }
     }
 

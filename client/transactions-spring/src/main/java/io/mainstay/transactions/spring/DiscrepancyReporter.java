@@ -56,7 +56,10 @@ final class DiscrepancyReporter implements SmartInitializingSingleton, AutoClose
                             return daemon;
                         });
         executor.scheduleWithFixedDelay(
-                () -> report(source), interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
+                () -> report(source),
+                interval.toMillis(),
+                interval.toMillis(),
+                TimeUnit.MILLISECONDS);
         scheduler = executor;
     }
 
@@ -67,7 +70,10 @@ final class DiscrepancyReporter implements SmartInitializingSingleton, AutoClose
             for (Discrepancy discrepancy :
                     client.getObject().report(source, service, interval.multipliedBy(2))) {
                 LOG.warn(
-                        "Transaction {}, branch {}: {}", discrepancy.gid(), discrepancy.branch(), discrepancy.what());
+                        "Transaction {}, branch {}: {}",
+                        discrepancy.gid(),
+                        discrepancy.branch(),
+                        discrepancy.what());
             }
         } catch (TransactionException | SQLException | RuntimeException e) {
             LOG.info("Cannot report completed branches to the node: {}", e.toString());

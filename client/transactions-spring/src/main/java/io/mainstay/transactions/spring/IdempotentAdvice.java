@@ -37,7 +37,8 @@ final class IdempotentAdvice {
     }
 
     private Rule rule(Method method) {
-        Idempotent annotation = AnnotatedElementUtils.findMergedAnnotation(method, Idempotent.class);
+        Idempotent annotation =
+                AnnotatedElementUtils.findMergedAnnotation(method, Idempotent.class);
         if (annotation == null) {
             throw new IllegalStateException(method + " is not annotated with @Idempotent");
         }
@@ -76,7 +77,10 @@ final class IdempotentAdvice {
         Barrier barrier =
                 Barrier.of(
                         new Barrier.Call(
-                                "once", fitToColumn(rule.group), fitToColumn(key.toString()), "do"));
+                                "once",
+                                fitToColumn(rule.group),
+                                fitToColumn(key.toString()),
+                                "do"));
         return barrierRunner.get().run(barrier, call::proceed).value();
     }
 

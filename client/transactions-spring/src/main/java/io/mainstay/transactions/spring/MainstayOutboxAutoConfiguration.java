@@ -51,7 +51,8 @@ public class MainstayOutboxAutoConfiguration {
                     Connection connection = broker.createConnection();
                     var channel = connection.getDelegate();
                     if (channel == null) {
-                        throw new IOException("The Spring AMQP connection has no underlying broker connection");
+                        throw new IOException(
+                                "The Spring AMQP connection has no underlying broker connection");
                     }
                     return channel.createChannel();
                 },

@@ -178,7 +178,8 @@ public class MainstayTransactionsAutoConfiguration {
             ObjectProvider<DataSource> database,
             MainstayTransactionsProperties properties,
             Environment environment) {
-        return new DiscrepancyReporter(client, database, address(environment), properties.getReportEvery());
+        return new DiscrepancyReporter(
+                client, database, address(environment), properties.getReportEvery());
     }
 
     /// The endpoint that the node calls to compensate steps.
@@ -194,7 +195,11 @@ public class MainstayTransactionsAutoConfiguration {
                 ObjectProvider<DataSource> database,
                 ObjectProvider<PlatformTransactionManager> manager) {
             CompensationHandler handler =
-                    new CompensationHandler(steps, beans, lazyBarrierRunner(database, manager), new SpringJsonCodec());
+                    new CompensationHandler(
+                            steps,
+                            beans,
+                            lazyBarrierRunner(database, manager),
+                            new SpringJsonCodec());
             return RouterFunctions.route()
                     .POST(CompensationHandler.PATH + "{step}", handler::handle)
                     .build();

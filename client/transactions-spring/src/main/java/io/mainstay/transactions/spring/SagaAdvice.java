@@ -108,7 +108,8 @@ final class SagaAdvice {
             throw new SagaException(
                     "Saga step %s was not started: %s".formatted(step.name(), e.getMessage()), e);
         }
-        TransactionalBarrierRunner.Result result = barrierRunner.get().run(Barrier.of(branch), call::proceed);
+        TransactionalBarrierRunner.Result result =
+                barrierRunner.get().run(Barrier.of(branch), call::proceed);
         if (!result.done()) {
             throw new SagaException(
                     "Saga %s is already being compensated; step %s was not run"

@@ -55,7 +55,9 @@ record SagaStep(String name, String bean, Method action, Method compensation) {
         @Nullable Object[] arguments = new Object[types.length];
         String[] encoded = (String[]) json.read(payload, String[].class);
         if (encoded == null || encoded.length < types.length) {
-            throw new IOException(name + " cannot be compensated: the payload has fewer arguments than the method has parameters");
+            throw new IOException(
+                    name
+                            + " cannot be compensated: the payload has fewer arguments than the method has parameters");
         }
         for (int i = 0; i < types.length; i++) {
             arguments[i] = encoded[i].equals("null") ? null : json.read(encoded[i], types[i]);

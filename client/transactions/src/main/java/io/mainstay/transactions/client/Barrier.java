@@ -134,7 +134,8 @@ public final class Barrier {
         }
         count++;
         String compensatedOp = COMPENSATED_OP.get(call.op());
-        boolean emptyCompensation = compensatedOp != null && insert(connection, compensatedOp, call.op());
+        boolean emptyCompensation =
+                compensatedOp != null && insert(connection, compensatedOp, call.op());
         boolean first = insert(connection, call.op(), call.op());
         if (emptyCompensation || !first) {
             return false;

@@ -26,7 +26,13 @@ final class BarrierReport {
     private static final String JSON_STRING = "\"((?:[^\"\\\\]|\\\\.)*)\"";
     private static final Pattern DISCREPANCY =
             Pattern.compile(
-                    "\\{\"gid\":" + JSON_STRING + ",\"branch\":" + JSON_STRING + ",\"what\":" + JSON_STRING + "\\}");
+                    "\\{\"gid\":"
+                            + JSON_STRING
+                            + ",\"branch\":"
+                            + JSON_STRING
+                            + ",\"what\":"
+                            + JSON_STRING
+                            + "\\}");
 
     private BarrierReport() {}
 
@@ -75,7 +81,9 @@ final class BarrierReport {
         while (found.find()) {
             all.add(
                     new Discrepancy(
-                            unescape(found.group(1)), unescape(found.group(2)), unescape(found.group(3))));
+                            unescape(found.group(1)),
+                            unescape(found.group(2)),
+                            unescape(found.group(3))));
         }
         return all;
     }

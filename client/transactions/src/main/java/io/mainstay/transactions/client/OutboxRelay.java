@@ -226,7 +226,9 @@ public final class OutboxRelay implements AutoCloseable {
                             returned.put(
                                     bounced.getProperties().getMessageId(),
                                     "unroutable message: no queue is bound to exchange '%s' with routing key '%s'"
-                                            .formatted(bounced.getExchange(), bounced.getRoutingKey())));
+                                            .formatted(
+                                                    bounced.getExchange(),
+                                                    bounced.getRoutingKey())));
         }
         return open;
     }

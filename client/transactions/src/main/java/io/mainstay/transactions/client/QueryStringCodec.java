@@ -24,8 +24,7 @@ final class QueryStringCodec {
                 int equals = pair.indexOf('=');
                 if (equals > 0) {
                     fields.put(
-                            decode(pair.substring(0, equals)),
-                            decode(pair.substring(equals + 1)));
+                            decode(pair.substring(0, equals)), decode(pair.substring(equals + 1)));
                 }
             }
         }

@@ -111,7 +111,8 @@ public final class TransactionClient {
     /// @return the discrepancies
     public List<Discrepancy> report(DataSource database, String service, Duration window)
             throws TransactionException, SQLException {
-        return BarrierReport.parseDiscrepancies(callCoordinator("report", BarrierReport.read(database, service, window)));
+        return BarrierReport.parseDiscrepancies(
+                callCoordinator("report", BarrierReport.read(database, service, window)));
     }
 
     private static String newGid() {
@@ -142,7 +143,8 @@ public final class TransactionClient {
                 lastFailure = e;
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new TransactionException.Undecided("Interrupted while waiting for the node", e);
+                throw new TransactionException.Undecided(
+                        "Interrupted while waiting for the node", e);
             }
         }
         String message = base + " did not respond to " + call;
@@ -153,7 +155,8 @@ public final class TransactionClient {
 
     private static void checkStatus(String call, HttpResponse<String> response)
             throws TransactionException {
-        String message = "%s returned HTTP %d: %s".formatted(call, response.statusCode(), response.body());
+        String message =
+                "%s returned HTTP %d: %s".formatted(call, response.statusCode(), response.body());
         switch (response.statusCode()) {
             case OK -> {
                 // Success.
@@ -168,7 +171,8 @@ public final class TransactionClient {
     ///
     /// @return the response body
     /// @throws TransactionException if the call did not succeed
-    String callBranch(String address, Barrier.Call call, String payload) throws TransactionException {
+    String callBranch(String address, Barrier.Call call, String payload)
+            throws TransactionException {
         HttpRequest request =
                 HttpRequest.newBuilder(URI.create(QueryStringCodec.appendBranchCall(address, call)))
                         .timeout(RESPONSE_TIMEOUT)

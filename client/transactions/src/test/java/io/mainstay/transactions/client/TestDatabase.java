@@ -132,7 +132,8 @@ final class TestDatabase implements AutoCloseable {
     }
 
     private static Path open(Path directory) throws IOException {
-        return Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
+        return Files.setPosixFilePermissions(
+                directory, PosixFilePermissions.fromString("rwxrwxrwx"));
     }
 
     private static int freePort() throws IOException {
@@ -156,7 +157,8 @@ final class TestDatabase implements AutoCloseable {
 
     private static void run(Path directory, String... command) throws Exception {
         Process process = launch(directory, command);
-        if (!process.waitFor(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS) || process.exitValue() != 0) {
+        if (!process.waitFor(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                || process.exitValue() != 0) {
             throw new IllegalStateException(Files.readString(directory.resolve("log")));
         }
     }

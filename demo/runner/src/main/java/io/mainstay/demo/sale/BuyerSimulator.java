@@ -144,7 +144,8 @@ final class BuyerSimulator {
     }
 
     private void pay(String buyer, String order, String card) throws InterruptedException {
-        gateway.post("/payments", buyer, "{\"order\":\"%s\",\"card\":\"%s\"}".formatted(order, card));
+        gateway.post(
+                "/payments", buyer, "{\"order\":\"%s\",\"card\":\"%s\"}".formatted(order, card));
     }
 
     /// @return the state after at most `polls` polls, which may differ from `expected`; empty if

@@ -3,10 +3,10 @@ package io.mainstay.demo.sale;
 import io.mainstay.demo.DirectoryCleaner;
 import io.mainstay.demo.ProgressPrinter;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.ReservedPorts;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
 
 import org.jspecify.annotations.Nullable;
 
@@ -69,15 +69,20 @@ public final class SaleDemo implements Callable<Integer> {
     @Option(names = "--buyers", description = "Number of buyers (default: ${DEFAULT-VALUE}).")
     private int buyers = 5_000;
 
-    @Option(names = "--lamps", description = "Number of lamps in stock (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--lamps",
+            description = "Number of lamps in stock (default: ${DEFAULT-VALUE}).")
     private int lamps = 400;
 
     @Option(
             names = "--forgetful",
-            description = "Make the stock service skip releasing reservations, so that the checks must fail.")
+            description =
+                    "Make the stock service skip releasing reservations, so that the checks must fail.")
     private boolean forgetful;
 
-    @Option(names = "--keep", description = "Simulate no buyers, and keep the sale running until Ctrl-C.")
+    @Option(
+            names = "--keep",
+            description = "Simulate no buyers, and keep the sale running until Ctrl-C.")
     private boolean keep;
 
     private SaleDemo() {}
@@ -106,7 +111,11 @@ public final class SaleDemo implements Callable<Integer> {
                 startServices(progress, node, services);
                 String shop = "http://127.0.0.1:" + port;
                 if (keep) {
-                    call(services.url("product") + "/branch/opening?in-ms=" + KEEP_OPENING_DELAY_MS, "");
+                    call(
+                            services.url("product")
+                                    + "/branch/opening?in-ms="
+                                    + KEEP_OPENING_DELAY_MS,
+                            "");
                     progress.close();
                     System.out.printf(
                             "The sale: %s   It opens in %d s. Press Ctrl-C to stop everything.%n",
@@ -161,7 +170,8 @@ public final class SaleDemo implements Callable<Integer> {
         }
     }
 
-    private void runSale(ProgressPrinter progress, NodeProcess node, SaleServices services, String address)
+    private void runSale(
+            ProgressPrinter progress, NodeProcess node, SaleServices services, String address)
             throws IOException, InterruptedException {
         progress.step("waiting for the sale to open");
         Conditions.await(
@@ -177,7 +187,10 @@ public final class SaleDemo implements Callable<Integer> {
         progress.step("%,d buyers compete for %,d lamps".formatted(buyers, lamps));
         SaleHttpClient shop = new SaleHttpClient(address);
         BuyerSimulator simulator = new BuyerSimulator(shop, PAY_WITHIN_MS);
-        progress.setStatusSupplier(() -> ProgressPrinter.progressBar(simulator.finishedCount(), buyers) + " of the buyers have finished");
+        progress.setStatusSupplier(
+                () ->
+                        ProgressPrinter.progressBar(simulator.finishedCount(), buyers)
+                                + " of the buyers have finished");
         simulator.start(buyers);
         Conditions.await(
                 "the first buyers to have paid",
@@ -194,7 +207,8 @@ public final class SaleDemo implements Callable<Integer> {
                         .formatted(shop.requests(), simulator.outcomeCounts()));
     }
 
-    private static void killAndRestart(ProgressPrinter progress, SaleServices services, String name) {
+    private static void killAndRestart(
+            ProgressPrinter progress, SaleServices services, String name) {
         progress.note("SIGKILL to " + name);
         services.kill(name);
         services.launch(name);
@@ -202,7 +216,8 @@ public final class SaleDemo implements Callable<Integer> {
         progress.note(name + " restarted");
     }
 
-    private static void awaitSettled(ProgressPrinter progress, NodeProcess node, SaleServices services) {
+    private static void awaitSettled(
+            ProgressPrinter progress, NodeProcess node, SaleServices services) {
         progress.step("waiting until every order is decided and every transaction has finished");
         Conditions.await(
                 "the last order",

@@ -1,10 +1,10 @@
 package io.mainstay.demo.sale;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.ReservedPorts;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,7 +41,8 @@ final class SaleServices implements AutoCloseable {
     /// @param target the build directory of `demo/sale`
     /// @param directory the directory for databases and logs
     /// @param extra additional settings for all services
-    SaleServices(Path java, Path target, Path directory, NodeProcess node, Map<String, String> extra) {
+    SaleServices(
+            Path java, Path target, Path directory, NodeProcess node, Map<String, String> extra) {
         this.java = java;
         this.target = target;
         this.directory = directory;

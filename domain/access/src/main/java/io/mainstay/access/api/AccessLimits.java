@@ -36,7 +36,8 @@ public final class AccessLimits {
     public static final int MAX_TAGS_PER_USER = 16;
 
     /// The rule of [#isValidRabbitName], for error messages.
-    public static final String RABBIT_NAME_RULE = "1 to 255 bytes of UTF-8 without control characters";
+    public static final String RABBIT_NAME_RULE =
+            "1 to 255 bytes of UTF-8 without control characters";
 
     private static final int MAX_RABBIT_NAME_BYTES = 255;
 

@@ -6,7 +6,8 @@ import java.util.List;
 ///
 /// @param namespaces the namespaces that the user is restricted to, sorted; empty if unrestricted
 /// @param tags see [UserTags]; usually empty
-public record AuthenticatedUser(String user, Role role, List<String> namespaces, List<String> tags) {
+public record AuthenticatedUser(
+        String user, Role role, List<String> namespaces, List<String> tags) {
     public AuthenticatedUser {
         namespaces = List.copyOf(namespaces);
         tags = List.copyOf(tags);

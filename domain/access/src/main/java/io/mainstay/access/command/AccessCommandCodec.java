@@ -2,10 +2,10 @@ package io.mainstay.access.command;
 
 import io.mainstay.access.command.AccessCommand.ClosePorts;
 import io.mainstay.access.command.AccessCommand.OpenPorts;
-import io.mainstay.access.command.AccessCommand.PutRestrictedUser;
 import io.mainstay.access.command.AccessCommand.PutMessagingUser;
 import io.mainstay.access.command.AccessCommand.PutNamespaces;
 import io.mainstay.access.command.AccessCommand.PutPassword;
+import io.mainstay.access.command.AccessCommand.PutRestrictedUser;
 import io.mainstay.access.command.AccessCommand.PutTaggedUser;
 import io.mainstay.access.command.AccessCommand.PutToken;
 import io.mainstay.access.command.AccessCommand.PutUser;
@@ -123,17 +123,37 @@ public final class AccessCommandCodec {
                 yield new PutUser(AccessFieldCodec.string(in), role, AccessFieldCodec.string(in));
             }
             case 2 -> new RemoveUser(AccessFieldCodec.string(in));
-            case 3 -> new PutToken(AccessFieldCodec.string(in), AccessFieldCodec.string(in), AccessFieldCodec.string(in));
+            case 3 ->
+                    new PutToken(
+                            AccessFieldCodec.string(in),
+                            AccessFieldCodec.string(in),
+                            AccessFieldCodec.string(in));
             case 4 -> new RemoveToken(AccessFieldCodec.string(in), AccessFieldCodec.string(in));
             case 5 -> new PutPassword(AccessFieldCodec.string(in), AccessFieldCodec.string(in));
             case 6 -> {
                 var role = AccessFieldCodec.role(in);
-                yield new PutRestrictedUser(AccessFieldCodec.string(in), role, AccessFieldCodec.strings(in), AccessFieldCodec.string(in));
+                yield new PutRestrictedUser(
+                        AccessFieldCodec.string(in),
+                        role,
+                        AccessFieldCodec.strings(in),
+                        AccessFieldCodec.string(in));
             }
             case 7 -> new PutNamespaces(AccessFieldCodec.string(in), AccessFieldCodec.strings(in));
-            case 8 -> new PutTaggedUser(AccessFieldCodec.string(in), AccessFieldCodec.strings(in), AccessFieldCodec.string(in));
-            case 9 -> new UpgradeHash(AccessFieldCodec.string(in), AccessFieldCodec.string(in), AccessFieldCodec.string(in));
-            case 10 -> new PutMessagingUser(AccessFieldCodec.string(in), AccessFieldCodec.strings(in), AccessFieldCodec.string(in));
+            case 8 ->
+                    new PutTaggedUser(
+                            AccessFieldCodec.string(in),
+                            AccessFieldCodec.strings(in),
+                            AccessFieldCodec.string(in));
+            case 9 ->
+                    new UpgradeHash(
+                            AccessFieldCodec.string(in),
+                            AccessFieldCodec.string(in),
+                            AccessFieldCodec.string(in));
+            case 10 ->
+                    new PutMessagingUser(
+                            AccessFieldCodec.string(in),
+                            AccessFieldCodec.strings(in),
+                            AccessFieldCodec.string(in));
             case 11 -> new ClosePorts(AccessFieldCodec.ports(in));
             case 12 -> new OpenPorts(AccessFieldCodec.ports(in));
             default -> throw new Check.InvariantViolation("Unknown access command kind " + kind);

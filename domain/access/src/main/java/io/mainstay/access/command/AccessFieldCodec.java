@@ -21,7 +21,10 @@ public final class AccessFieldCodec {
 
     public static void string(ByteArrayOutputStream out, String value) {
         byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
-        Check.that(bytes.length <= 0xffff, "String of %d bytes exceeds the limit of 65535", bytes.length);
+        Check.that(
+                bytes.length <= 0xffff,
+                "String of %d bytes exceeds the limit of 65535",
+                bytes.length);
         out.write(bytes.length >>> 8);
         out.write(bytes.length);
         out.writeBytes(bytes);
@@ -34,14 +37,20 @@ public final class AccessFieldCodec {
     public static String string(ByteBuffer in) {
         int length = in.getShort() & 0xffff;
         Check.that(
-                length <= in.remaining(), "Truncated string: length is %d bytes, remaining %d", length, in.remaining());
+                length <= in.remaining(),
+                "Truncated string: length is %d bytes, remaining %d",
+                length,
+                in.remaining());
         byte[] bytes = new byte[length];
         in.get(bytes);
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
     public static void strings(ByteArrayOutputStream out, List<String> values) {
-        Check.that(values.size() <= 0xff, "List of %d strings exceeds the limit of 255", values.size());
+        Check.that(
+                values.size() <= 0xff,
+                "List of %d strings exceeds the limit of 255",
+                values.size());
         out.write(values.size());
         values.forEach(value -> string(out, value));
     }

@@ -5,10 +5,10 @@ import io.mainstay.access.api.AccessLimits;
 import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.AccessOutcome.Reason;
 import io.mainstay.access.api.AccessOutcome.Rejected;
-import io.mainstay.access.api.HashAlgorithm;
 import io.mainstay.access.api.AuthPort;
-import io.mainstay.access.api.PortAuthPolicy;
 import io.mainstay.access.api.AuthenticatedUser;
+import io.mainstay.access.api.HashAlgorithm;
+import io.mainstay.access.api.PortAuthPolicy;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.api.ScramSecret;
 import io.mainstay.access.api.UserInfo;
@@ -61,10 +61,12 @@ public final class AccessService implements AccessControl {
     /// exist.
     private volatile @Nullable String dummyHash;
 
-    private AccessService(AccessMachine machine, RaftGroup meta, PasswordHashExecutor hashExecutor) {
+    private AccessService(
+            AccessMachine machine, RaftGroup meta, PasswordHashExecutor hashExecutor) {
         this.machine = machine;
         this.commands =
-                new CommandBatcher<>(meta, MachineId.ACCESS, MAX_PENDING_BYTES, new FailureMapper());
+                new CommandBatcher<>(
+                        meta, MachineId.ACCESS, MAX_PENDING_BYTES, new FailureMapper());
         this.hashExecutor = hashExecutor;
     }
 
@@ -150,10 +152,14 @@ public final class AccessService implements AccessControl {
                         user.name(),
                         user.passwordHash(),
                         StoredScramSecrets.append(
-                                PasswordHasher.hash(password), StoredScramSecrets.parse(user.passwordHash()))),
+                                PasswordHasher.hash(password),
+                                StoredScramSecrets.parse(user.passwordHash()))),
                 outcome -> {
                     if (!(outcome instanceof AccessOutcome.Done)) {
-                        LOG.debug("Password hash of user {} was not upgraded: {}", user.name(), outcome);
+                        LOG.debug(
+                                "Password hash of user {} was not upgraded: {}",
+                                user.name(),
+                                outcome);
                     }
                 });
     }
@@ -180,7 +186,9 @@ public final class AccessService implements AccessControl {
     @Override
     public VerificationResult checkToken(String token) {
         AuthenticatedUser principal = machine.view().tokens().get(TokenHasher.digest(token));
-        return principal == null ? new VerificationResult.Denied() : new VerificationResult.Granted(principal);
+        return principal == null
+                ? new VerificationResult.Denied()
+                : new VerificationResult.Granted(principal);
     }
 
     @Override
@@ -195,7 +203,8 @@ public final class AccessService implements AccessControl {
 
     @Override
     public void putUser(String name, Role role, String password, Consumer<AccessOutcome> done) {
-        proposeWithPassword(name, password, done, hash -> new AccessCommand.PutUser(name, role, hash));
+        proposeWithPassword(
+                name, password, done, hash -> new AccessCommand.PutUser(name, role, hash));
     }
 
     @Override
@@ -217,7 +226,8 @@ public final class AccessService implements AccessControl {
 
     @Override
     public void changePassword(String name, String password, Consumer<AccessOutcome> done) {
-        proposeWithPassword(name, password, done, hash -> new AccessCommand.PutPassword(name, hash));
+        proposeWithPassword(
+                name, password, done, hash -> new AccessCommand.PutPassword(name, hash));
     }
 
     private void proposeWithPassword(
@@ -247,7 +257,8 @@ public final class AccessService implements AccessControl {
         String hash = PasswordHasher.hash(password);
         return user == null
                 ? hash
-                : StoredScramSecrets.append(hash, StoredScramSecrets.regenerate(user.passwordHash(), password));
+                : StoredScramSecrets.append(
+                        hash, StoredScramSecrets.regenerate(user.passwordHash(), password));
     }
 
     @Override
@@ -271,10 +282,14 @@ public final class AccessService implements AccessControl {
         List<ScramSecret> secrets =
                 Stream.concat(
                                 StoredScramSecrets.parse(old).stream()
-                                        .filter(existing -> !existing.mechanism().equals(mechanism)),
+                                        .filter(
+                                                existing ->
+                                                        !existing.mechanism().equals(mechanism)),
                                 Stream.ofNullable(secret))
                         .toList();
-        propose(new AccessCommand.UpgradeHash(name, old, StoredScramSecrets.append(old, secrets)), done);
+        propose(
+                new AccessCommand.UpgradeHash(name, old, StoredScramSecrets.append(old, secrets)),
+                done);
     }
 
     @Override
@@ -304,7 +319,8 @@ public final class AccessService implements AccessControl {
         return namespaces.stream().sorted().distinct().toList();
     }
 
-    private static boolean validateNamespaces(List<String> namespaces, Consumer<AccessOutcome> done) {
+    private static boolean validateNamespaces(
+            List<String> namespaces, Consumer<AccessOutcome> done) {
         if (namespaces.size() > AccessLimits.MAX_NAMESPACES_PER_USER) {
             done.accept(
                     new Rejected(
@@ -345,7 +361,9 @@ public final class AccessService implements AccessControl {
             case UserSecret.Hashed(String algorithmName, String hash) -> {
                 HashAlgorithm algorithm = HashAlgorithm.of(algorithmName);
                 if (algorithm == null || !algorithm.matchesFormat(hash)) {
-                    done.accept(new Rejected(Reason.INVALID, invalidHashMessage(algorithmName, algorithm)));
+                    done.accept(
+                            new Rejected(
+                                    Reason.INVALID, invalidHashMessage(algorithmName, algorithm)));
                 } else {
                     putTagged(name, distinct, PasswordHasher.toStored(algorithm, hash), done);
                 }
@@ -360,13 +378,15 @@ public final class AccessService implements AccessControl {
                                                     AccessLimits.MAX_PASSWORD_LENGTH,
                                                     text.length())));
                 } else {
-                    submitHashing(done, () -> putTagged(name, distinct, PasswordHasher.hash(text), done));
+                    submitHashing(
+                            done, () -> putTagged(name, distinct, PasswordHasher.hash(text), done));
                 }
             }
         }
     }
 
-    private static String invalidHashMessage(String algorithmName, @Nullable HashAlgorithm algorithm) {
+    private static String invalidHashMessage(
+            String algorithmName, @Nullable HashAlgorithm algorithm) {
         String known =
                 Arrays.stream(HashAlgorithm.values())
                         .map(HashAlgorithm::externalName)
@@ -383,7 +403,10 @@ public final class AccessService implements AccessControl {
 
     private void submitHashing(Consumer<AccessOutcome> done, Runnable hashAndPropose) {
         if (!hashExecutor.submit(hashAndPropose)) {
-            done.accept(new Rejected(Reason.UNAVAILABLE, "too many passwords are waiting to be hashed; try again later"));
+            done.accept(
+                    new Rejected(
+                            Reason.UNAVAILABLE,
+                            "too many passwords are waiting to be hashed; try again later"));
         }
     }
 
@@ -435,7 +458,9 @@ public final class AccessService implements AccessControl {
     private static boolean validateRabbitName(String name, Consumer<AccessOutcome> done) {
         boolean valid = AccessLimits.isValidRabbitName(name);
         if (!valid) {
-            done.accept(new Rejected(Reason.INVALID, "name must have " + AccessLimits.RABBIT_NAME_RULE));
+            done.accept(
+                    new Rejected(
+                            Reason.INVALID, "name must have " + AccessLimits.RABBIT_NAME_RULE));
         }
         return valid;
     }

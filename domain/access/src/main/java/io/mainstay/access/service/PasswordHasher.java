@@ -54,11 +54,13 @@ final class PasswordHasher {
             return Optional.empty();
         }
         if (isArgon2(storedHash)) {
-            return Optional.of(new UserSecret.Hashed(HashAlgorithm.ARGON_2.externalName(), storedHash));
+            return Optional.of(
+                    new UserSecret.Hashed(HashAlgorithm.ARGON_2.externalName(), storedHash));
         }
         int colon = storedHash.indexOf(':');
         return Optional.of(
-                new UserSecret.Hashed(storedHash.substring(0, colon), storedHash.substring(colon + 1)));
+                new UserSecret.Hashed(
+                        storedHash.substring(0, colon), storedHash.substring(colon + 1)));
     }
 
     /// Returns whether a stored hash is Argon2. Any other hash is replaced once the password is
@@ -72,7 +74,8 @@ final class PasswordHasher {
     static boolean matches(String password, String stored) {
         String storedHash = StoredScramSecrets.strip(stored);
         if (isArgon2(storedHash)) {
-            return Password.check(password, storedHash).with(Argon2Function.getInstanceFromHash(storedHash));
+            return Password.check(password, storedHash)
+                    .with(Argon2Function.getInstanceFromHash(storedHash));
         }
         int colon = storedHash.indexOf(':');
         HashAlgorithm algorithm = HashAlgorithm.of(storedHash.substring(0, Math.max(0, colon)));
@@ -88,7 +91,8 @@ final class PasswordHasher {
             byte[] actual = digest.digest(password.getBytes(StandardCharsets.UTF_8));
             return MessageDigest.isEqual(expected, actual);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("The JDK lacks the required algorithm " + algorithm.digest(), e);
+            throw new IllegalStateException(
+                    "The JDK lacks the required algorithm " + algorithm.digest(), e);
         }
     }
 }

@@ -12,10 +12,10 @@ import io.mainstay.access.api.UserTags;
 import io.mainstay.access.command.AccessCommand;
 import io.mainstay.access.command.AccessCommand.ClosePorts;
 import io.mainstay.access.command.AccessCommand.OpenPorts;
-import io.mainstay.access.command.AccessCommand.PutRestrictedUser;
 import io.mainstay.access.command.AccessCommand.PutMessagingUser;
 import io.mainstay.access.command.AccessCommand.PutNamespaces;
 import io.mainstay.access.command.AccessCommand.PutPassword;
+import io.mainstay.access.command.AccessCommand.PutRestrictedUser;
 import io.mainstay.access.command.AccessCommand.PutTaggedUser;
 import io.mainstay.access.command.AccessCommand.PutToken;
 import io.mainstay.access.command.AccessCommand.PutUser;
@@ -126,7 +126,8 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
     private static Rejected rejectRestrictedAdmin(String name) {
         return new Rejected(
                 Reason.INVALID,
-                name + " cannot be restricted to namespaces: an ADMIN always has access to every namespace");
+                name
+                        + " cannot be restricted to namespaces: an ADMIN always has access to every namespace");
     }
 
     private AccessOutcome putNamespaces(long offset, long timeMs, PutNamespaces put) {
@@ -170,8 +171,7 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
             return new NotFound();
         }
         if (old == null && users.size() >= AccessLimits.MAX_USERS) {
-            return new Rejected(
-                    Reason.LIMIT, "the limit of " + users.size() + " users is reached");
+            return new Rejected(Reason.LIMIT, "the limit of " + users.size() + " users is reached");
         }
         if (put.role() != Role.ADMIN && !hasOtherAdmin(put.name())) {
             return new Rejected(
@@ -267,7 +267,9 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         }
         if (users.size() > 1 && !hasOtherAdmin(remove.name())) {
             return new Rejected(
-                    Reason.LAST_ADMIN, remove.name() + " is the last admin and cannot be removed while other users exist");
+                    Reason.LAST_ADMIN,
+                    remove.name()
+                            + " is the last admin and cannot be removed while other users exist");
         }
         users.remove(remove.name());
         if (users.isEmpty()) {

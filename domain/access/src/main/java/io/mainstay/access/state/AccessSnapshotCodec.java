@@ -59,7 +59,10 @@ final class AccessSnapshotCodec {
 
     /// Decodes a snapshot into `users`, which must be empty.
     static Metadata decode(int version, ByteBuffer in, SortedMap<String, UserRecord> users) {
-        Check.that(version >= 1 && version <= VERSION, "Unsupported access snapshot version %d", version);
+        Check.that(
+                version >= 1 && version <= VERSION,
+                "Unsupported access snapshot version %d",
+                version);
         long revision = in.getLong();
         while (in.get() != 0) {
             Role role = AccessFieldCodec.role(in);
@@ -80,9 +83,12 @@ final class AccessSnapshotCodec {
                             name, role, namespaces, tags, hash, tokens, createdMs, changedMs));
         }
         if (version <= 3) {
-            return new Metadata(revision, users.isEmpty() ? PortAuthPolicy.OPEN : PortAuthPolicy.OPEN.closeAll());
+            return new Metadata(
+                    revision,
+                    users.isEmpty() ? PortAuthPolicy.OPEN : PortAuthPolicy.OPEN.closeAll());
         }
-        PortAuthPolicy ports = new PortAuthPolicy(AccessFieldCodec.ports(in), AccessFieldCodec.ports(in));
+        PortAuthPolicy ports =
+                new PortAuthPolicy(AccessFieldCodec.ports(in), AccessFieldCodec.ports(in));
         return new Metadata(revision, version == 4 ? withZooKeeper(ports) : ports);
     }
 

@@ -1,7 +1,7 @@
 package io.mainstay.access.view;
 
-import io.mainstay.access.api.PortAuthPolicy;
 import io.mainstay.access.api.AuthenticatedUser;
+import io.mainstay.access.api.PortAuthPolicy;
 import io.mainstay.access.api.UserInfo;
 
 import java.util.Collections;
@@ -25,7 +25,8 @@ public record AccessView(
 
     public static final AccessView EMPTY = of(0, new TreeMap<>(), PortAuthPolicy.OPEN);
 
-    public static AccessView of(long revision, SortedMap<String, UserRecord> users, PortAuthPolicy ports) {
+    public static AccessView of(
+            long revision, SortedMap<String, UserRecord> users, PortAuthPolicy ports) {
         Map<String, AuthenticatedUser> tokens = new HashMap<>();
         for (UserRecord user : users.values()) {
             AuthenticatedUser principal = user.principal();

@@ -131,7 +131,8 @@ class AccessServiceTest {
         assertThat(check("shop", "shop password"))
                 .isEqualTo(
                         new VerificationResult.Granted(
-                                new AuthenticatedUser("shop", Role.SERVICE, List.of("team-a", "team-b"))));
+                                new AuthenticatedUser(
+                                        "shop", Role.SERVICE, List.of("team-a", "team-b"))));
         assertThat(restrict("shop", List.of("../x"))).isInstanceOf(AccessOutcome.Rejected.class);
         assertThat(restrict("shop", IntStream.range(0, 33).mapToObj(i -> "n" + i).toList()))
                 .isInstanceOfSatisfying(
@@ -167,7 +168,8 @@ class AccessServiceTest {
             assertThat(tagged("a user of old", List.of("administrator"), hash))
                     .isInstanceOf(AccessOutcome.Done.class);
             assertThat(access.passwordHash("a user of old")).contains(hash);
-            assertThat(check("a user of old", "Guest")).isInstanceOf(VerificationResult.Denied.class);
+            assertThat(check("a user of old", "Guest"))
+                    .isInstanceOf(VerificationResult.Denied.class);
             assertThat(check("a user of old", "guest"))
                     .isEqualTo(
                             new VerificationResult.Granted(
@@ -180,12 +182,15 @@ class AccessServiceTest {
                                                             .orElseThrow()
                                                             .algorithm())
                                             .isEqualTo("mainstay_argon2id"));
-            assertThat(check("a user of old", "guest")).isInstanceOf(VerificationResult.Granted.class);
+            assertThat(check("a user of old", "guest"))
+                    .isInstanceOf(VerificationResult.Granted.class);
         }
         UserSecret.Hashed ours = access.passwordHash("a user of old").orElseThrow();
         tagged("copy", List.of(), ours);
         assertThat(check("copy", "guest"))
-                .isEqualTo(new VerificationResult.Granted(new AuthenticatedUser("copy", Role.CLIENT, List.of())));
+                .isEqualTo(
+                        new VerificationResult.Granted(
+                                new AuthenticatedUser("copy", Role.CLIENT, List.of())));
     }
 
     @Test
@@ -213,8 +218,10 @@ class AccessServiceTest {
 
     @Test
     void invalidNamesAndShortPasswordsAreRejected() throws Exception {
-        assertThat(put("a:b", Role.ADMIN, "long enough")).isInstanceOf(AccessOutcome.Rejected.class);
+        assertThat(put("a:b", Role.ADMIN, "long enough"))
+                .isInstanceOf(AccessOutcome.Rejected.class);
         assertThat(put("root", Role.ADMIN, "short")).isInstanceOf(AccessOutcome.Rejected.class);
-        assertThat(access.checkCachedPassword("a\nb", "x")).isInstanceOf(VerificationResult.Denied.class);
+        assertThat(access.checkCachedPassword("a\nb", "x"))
+                .isInstanceOf(VerificationResult.Denied.class);
     }
 }

@@ -11,16 +11,16 @@ import io.mainstay.access.api.AccessOutcome.NotFound;
 import io.mainstay.access.api.AccessOutcome.Reason;
 import io.mainstay.access.api.AccessOutcome.Rejected;
 import io.mainstay.access.api.AuthPort;
-import io.mainstay.access.api.PortAuthPolicy;
 import io.mainstay.access.api.AuthenticatedUser;
+import io.mainstay.access.api.PortAuthPolicy;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.command.AccessCommand;
 import io.mainstay.access.command.AccessCommand.ClosePorts;
 import io.mainstay.access.command.AccessCommand.OpenPorts;
-import io.mainstay.access.command.AccessCommand.PutRestrictedUser;
 import io.mainstay.access.command.AccessCommand.PutMessagingUser;
 import io.mainstay.access.command.AccessCommand.PutNamespaces;
 import io.mainstay.access.command.AccessCommand.PutPassword;
+import io.mainstay.access.command.AccessCommand.PutRestrictedUser;
 import io.mainstay.access.command.AccessCommand.PutTaggedUser;
 import io.mainstay.access.command.AccessCommand.PutToken;
 import io.mainstay.access.command.AccessCommand.PutUser;
@@ -206,13 +206,18 @@ class AccessMachineTest {
     void namespaceRestrictionLastsUntilChangedOrUserBecomesAdmin() {
         AccessMachine machine = new AccessMachine();
         apply(machine, new PutUser("root", Role.ADMIN, "h"));
-        assertThat(apply(machine, new PutRestrictedUser("shop", Role.SERVICE, List.of("a", "b"), "h")))
+        assertThat(
+                        apply(
+                                machine,
+                                new PutRestrictedUser(
+                                        "shop", Role.SERVICE, List.of("a", "b"), "h")))
                 .isInstanceOf(Done.class);
         apply(machine, new PutToken("shop", "ci", "d1"));
         apply(machine, new PutUser("shop", Role.OPERATOR, "other"));
         apply(machine, new PutPassword("shop", "third"));
         assertThat(machine.view().tokens())
-                .containsEntry("d1", new AuthenticatedUser("shop", Role.OPERATOR, List.of("a", "b")));
+                .containsEntry(
+                        "d1", new AuthenticatedUser("shop", Role.OPERATOR, List.of("a", "b")));
         assertThat(apply(machine, new PutNamespaces("shop", List.of("c"))))
                 .isInstanceOf(Done.class);
         assertThat(machine.view().tokens())
@@ -339,7 +344,8 @@ class AccessMachineTest {
     @Test
     void fullyClosedNodeAlsoClosesNewPort() {
         assertThat(closedAfterVersion4(7, 0)).isEqualTo(ALL);
-        assertThat(closedAfterVersion4(6, 1)).containsExactly(AuthPort.GRPC, AuthPort.HTTP, AuthPort.ZOOKEEPER);
+        assertThat(closedAfterVersion4(6, 1))
+                .containsExactly(AuthPort.GRPC, AuthPort.HTTP, AuthPort.ZOOKEEPER);
         assertThat(closedAfterVersion4(1, 0)).containsExactly(AuthPort.EUREKA);
         assertThat(closedAfterVersion4(0, 0)).isEmpty();
     }

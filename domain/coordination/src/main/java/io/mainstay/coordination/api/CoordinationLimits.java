@@ -17,7 +17,8 @@ public record CoordinationLimits(
     public CoordinationLimits {
         if (minSessionMs < 1 || maxSessionMs < minSessionMs) {
             throw new IllegalArgumentException(
-                    "Invalid session timeout range: %d to %d ms".formatted(minSessionMs, maxSessionMs));
+                    "Invalid session timeout range: %d to %d ms"
+                            .formatted(minSessionMs, maxSessionMs));
         }
     }
 

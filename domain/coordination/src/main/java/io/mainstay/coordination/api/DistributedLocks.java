@@ -47,7 +47,8 @@ public interface DistributedLocks {
     ///
     /// @param done receives the new value; empty if it would be below `min`; `null` if the counter
     ///     cannot be changed now
-    void addToCounterWithFloor(String counter, long delta, long min, Consumer<@Nullable OptionalLong> done);
+    void addToCounterWithFloor(
+            String counter, long delta, long min, Consumer<@Nullable OptionalLong> done);
 
     long counter(String name);
 

@@ -21,6 +21,8 @@ public record IdSpan(int worker, long fromMs, long untilMs) {
 
     /// @param index the index among this worker's ids: millisecond * [#SEQUENCES_PER_MS] + sequence
     public long id(long index) {
-        return index / SEQUENCES_PER_MS * WORKERS * SEQUENCES_PER_MS + (long) worker * SEQUENCES_PER_MS + index % SEQUENCES_PER_MS;
+        return index / SEQUENCES_PER_MS * WORKERS * SEQUENCES_PER_MS
+                + (long) worker * SEQUENCES_PER_MS
+                + index % SEQUENCES_PER_MS;
     }
 }

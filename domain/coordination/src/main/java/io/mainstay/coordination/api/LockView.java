@@ -11,7 +11,11 @@ import java.util.List;
 /// @param waiting the waiters, in queue order
 /// @param lastChangeToken the token of the lock's last change
 public record LockView(
-        String name, int totalPermits, List<Holder> held, List<Holder> waiting, long lastChangeToken) {
+        String name,
+        int totalPermits,
+        List<Holder> held,
+        List<Holder> waiting,
+        long lastChangeToken) {
 
     /// A client that holds permits or waits for them.
     ///

@@ -20,5 +20,6 @@ public interface SessionWriter {
     boolean hasCapacity(int bytes, Runnable onCapacity);
 
     /// See [Coordination#write].
-    void write(List<AclIdentity> identities, List<ZnodeChange> changes, Consumer<WriteOutcome> done);
+    void write(
+            List<AclIdentity> identities, List<ZnodeChange> changes, Consumer<WriteOutcome> done);
 }

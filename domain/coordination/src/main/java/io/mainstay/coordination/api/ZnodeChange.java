@@ -13,8 +13,7 @@ public sealed interface ZnodeChange {
     String path();
 
     /// @param ttlMs the TTL for TTL modes, otherwise 0
-    record Create(
-            String path, byte @Nullable [] data, List<Acl> acl, CreateMode mode, long ttlMs)
+    record Create(String path, byte @Nullable [] data, List<Acl> acl, CreateMode mode, long ttlMs)
             implements ZnodeChange {}
 
     /// @param version the expected version, or -1 for any

@@ -1,8 +1,8 @@
 package io.mainstay.coordination.command;
 
-import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.api.ImportedZnode;
 import io.mainstay.coordination.api.LockRequest;
+import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.tree.AclIdentity;
 
 import java.util.List;
@@ -29,7 +29,8 @@ public sealed interface CoordinationCommand {
     ///
     /// @param session 0 for an operator, who has no session
     /// @param identities the authenticated identities of the connection
-    record Write(long session, int generation, List<AclIdentity> identities, List<ZnodeChange> changes)
+    record Write(
+            long session, int generation, List<AclIdentity> identities, List<ZnodeChange> changes)
             implements CoordinationCommand {}
 
     /// Deletes empty containers and expired TTL znodes. Each is checked again when the command is

@@ -4,29 +4,29 @@ import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.common.NumberedEnum;
+import io.mainstay.coordination.api.CreateMode;
+import io.mainstay.coordination.api.LockRequest;
 import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.api.ZnodeChange.CheckVersion;
 import io.mainstay.coordination.api.ZnodeChange.Create;
 import io.mainstay.coordination.api.ZnodeChange.Delete;
 import io.mainstay.coordination.api.ZnodeChange.SetAcl;
 import io.mainstay.coordination.api.ZnodeChange.SetData;
-import io.mainstay.coordination.api.CreateMode;
-import io.mainstay.coordination.api.LockRequest;
 import io.mainstay.coordination.command.CoordinationCommand.Acquire;
-import io.mainstay.coordination.command.CoordinationCommand.AttachSession;
-import io.mainstay.coordination.command.CoordinationCommand.CloseSession;
 import io.mainstay.coordination.command.CoordinationCommand.AddToCounter;
-import io.mainstay.coordination.command.CoordinationCommand.RemoveFilter;
+import io.mainstay.coordination.command.CoordinationCommand.AddToFilter;
+import io.mainstay.coordination.command.CoordinationCommand.AttachSession;
+import io.mainstay.coordination.command.CoordinationCommand.CancelWait;
+import io.mainstay.coordination.command.CoordinationCommand.CloseSession;
 import io.mainstay.coordination.command.CoordinationCommand.Import;
 import io.mainstay.coordination.command.CoordinationCommand.OpenSession;
 import io.mainstay.coordination.command.CoordinationCommand.RaiseZxid;
 import io.mainstay.coordination.command.CoordinationCommand.Release;
-import io.mainstay.coordination.command.CoordinationCommand.AddToFilter;
+import io.mainstay.coordination.command.CoordinationCommand.RemoveFilter;
 import io.mainstay.coordination.command.CoordinationCommand.Sweep;
-import io.mainstay.coordination.command.CoordinationCommand.CancelWait;
 import io.mainstay.coordination.command.CoordinationCommand.Write;
-import io.mainstay.coordination.tree.ZnodeAclCodec;
 import io.mainstay.coordination.tree.AclIdentity;
+import io.mainstay.coordination.tree.ZnodeAclCodec;
 import io.mainstay.kernel.group.FormatLevel;
 
 import java.nio.ByteBuffer;
@@ -115,7 +115,9 @@ public final class CoordinationCommandCodec {
                             .text(cancel.holder());
             case AddToCounter count -> {
                 boolean unbounded = count.min() == Long.MIN_VALUE;
-                out.number(unbounded ? ADD_TO_COUNTER : ADD_TO_COUNTER_WITH_FLOOR).text(count.name()).number(count.delta());
+                out.number(unbounded ? ADD_TO_COUNTER : ADD_TO_COUNTER_WITH_FLOOR)
+                        .text(count.name())
+                        .number(count.delta());
                 if (!unbounded) {
                     out.number(count.min());
                 }

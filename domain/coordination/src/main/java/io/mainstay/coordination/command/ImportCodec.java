@@ -4,9 +4,9 @@ import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.coordination.api.ImportedZnode;
 import io.mainstay.coordination.command.CoordinationCommand.Import;
-import io.mainstay.coordination.tree.ZnodeAclCodec;
 import io.mainstay.coordination.tree.Acl;
 import io.mainstay.coordination.tree.Znode;
+import io.mainstay.coordination.tree.ZnodeAclCodec;
 
 import java.util.ArrayList;
 import java.util.List;

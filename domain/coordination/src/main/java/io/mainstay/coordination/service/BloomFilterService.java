@@ -1,8 +1,8 @@
 package io.mainstay.coordination.service;
 
 import io.mainstay.coordination.api.BloomFilters;
-import io.mainstay.coordination.command.CoordinationCommand.RemoveFilter;
 import io.mainstay.coordination.command.CoordinationCommand.AddToFilter;
+import io.mainstay.coordination.command.CoordinationCommand.RemoveFilter;
 import io.mainstay.coordination.state.CoordinationMachine;
 
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,8 @@ final class BloomFilterService implements BloomFilters {
     private final DistributedLockService.CommandSubmitter submitter;
     private final CoordinationMachine machine;
 
-    BloomFilterService(DistributedLockService.CommandSubmitter submitter, CoordinationMachine machine) {
+    BloomFilterService(
+            DistributedLockService.CommandSubmitter submitter, CoordinationMachine machine) {
         this.submitter = submitter;
         this.machine = machine;
     }

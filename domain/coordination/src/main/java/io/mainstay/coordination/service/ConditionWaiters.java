@@ -72,7 +72,9 @@ final class ConditionWaiters<V> {
         Map<String, List<Waiter<V>>> timedOut = new HashMap<>();
         synchronized (this) {
             for (String name : List.copyOf(byName.keySet())) {
-                timedOut.put(name, removeMatching(name, waiter -> nowNanos - waiter.deadlineNanos() >= 0));
+                timedOut.put(
+                        name,
+                        removeMatching(name, waiter -> nowNanos - waiter.deadlineNanos() >= 0));
             }
         }
         timedOut.forEach(

@@ -4,17 +4,17 @@ import io.mainstay.common.Check;
 import io.mainstay.common.FencingTokenValidator;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.MetricRegistry.Metric;
-import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
+import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationLimits;
-import io.mainstay.coordination.api.LockView;
+import io.mainstay.coordination.api.CoordinationTrees;
 import io.mainstay.coordination.api.DistributedLocks;
 import io.mainstay.coordination.api.EnsembleMembers;
 import io.mainstay.coordination.api.EnsembleMembers.EnsembleMember;
+import io.mainstay.coordination.api.LockView;
 import io.mainstay.coordination.api.TreeQuorums;
-import io.mainstay.coordination.api.CoordinationTrees;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
@@ -23,8 +23,8 @@ import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.rpc.RpcTransport;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.rpc.RpcTransport;
 import io.mainstay.platform.Threads;
 
 import org.jspecify.annotations.Nullable;
@@ -75,7 +75,8 @@ public final class CoordinationDomain implements Domain {
                         : List.of(
                                 new SettingViolation(
                                         MIN_SESSION,
-                                        "%s must not be greater than %s".formatted(MIN_SESSION, MAX_SESSION)));
+                                        "%s must not be greater than %s"
+                                                .formatted(MIN_SESSION, MAX_SESSION)));
             }
 
             @Override
@@ -132,7 +133,8 @@ public final class CoordinationDomain implements Domain {
 
     @Override
     public List<StateMachine<?, ?>> machines(GroupInfo group) {
-        if (group.kind() != GroupKind.SERVICES || group.kind().number(group.id()) > CoordinationTrees.MAX_TREES) {
+        if (group.kind() != GroupKind.SERVICES
+                || group.kind().number(group.id()) > CoordinationTrees.MAX_TREES) {
             return List.of();
         }
         TreeRuntime tree = new TreeRuntime(group.kind().number(group.id()));
@@ -171,12 +173,17 @@ public final class CoordinationDomain implements Domain {
                                 "mainstay-coordination",
                                 CoordinationService.TICK,
                                 () -> trees.values().forEach(TreeRuntime::tick));
-        Coordination usual = Check.present(tree(CoordinationTrees.DEFAULT_TREE), "The default tree does not exist");
+        Coordination usual =
+                Check.present(
+                        tree(CoordinationTrees.DEFAULT_TREE), "The default tree does not exist");
         context.services().register(CoordinationTrees.class, this::tree);
         context.services().register(Coordination.class, usual);
         context.services().register(EnsembleMembers.class, this::nodes);
         context.services().register(TreeQuorums.class, tree -> quorum(groups, tree));
-        context.services().register(FencingTokenValidator.class, (lock, token) -> isHeldWithToken(usual.locks(), lock, token));
+        context.services()
+                .register(
+                        FencingTokenValidator.class,
+                        (lock, token) -> isHeldWithToken(usual.locks(), lock, token));
     }
 
     private long maxTreeBytes() {
@@ -266,7 +273,9 @@ public final class CoordinationDomain implements Domain {
                 Metric.of("mainstay.coordination.sessions", "Open coordination sessions"),
                 () -> sum(tree -> tree.machine.sessions().size()));
         meters.gauge(
-                Metric.of("mainstay.coordination.watches", "Watches, counted once per path and client"),
+                Metric.of(
+                        "mainstay.coordination.watches",
+                        "Watches, counted once per path and client"),
                 () -> sum(tree -> tree.watches.count()));
     }
 

@@ -1,20 +1,20 @@
 package io.mainstay.coordination.service;
 
-import io.mainstay.coordination.api.SharedCaches;
-import io.mainstay.coordination.api.ZnodeChange;
-import io.mainstay.coordination.api.ZnodeChangeResult;
+import io.mainstay.coordination.api.BloomFilters;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.CoordinationLimits;
-import io.mainstay.coordination.api.BloomFilters;
+import io.mainstay.coordination.api.DistributedLocks;
 import io.mainstay.coordination.api.IdAllocator;
 import io.mainstay.coordination.api.ImportOutcome;
 import io.mainstay.coordination.api.ImportedZnode;
-import io.mainstay.coordination.api.DistributedLocks;
 import io.mainstay.coordination.api.SessionOutcome;
 import io.mainstay.coordination.api.SessionView;
 import io.mainstay.coordination.api.SessionWriter;
+import io.mainstay.coordination.api.SharedCaches;
 import io.mainstay.coordination.api.WriteOutcome;
+import io.mainstay.coordination.api.ZnodeChange;
+import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.coordination.command.CoordinationCommand;
 import io.mainstay.coordination.command.CoordinationCommand.AttachSession;
 import io.mainstay.coordination.command.CoordinationCommand.CloseSession;
@@ -258,13 +258,13 @@ public final class CoordinationService implements Coordination {
         if (machine.sessions().size() >= limits.sessions()) {
             done.accept(
                     new SessionOutcome.Unavailable(
-                            "the limit of %d sessions is reached"
-                                    .formatted(limits.sessions())));
+                            "the limit of %d sessions is reached".formatted(limits.sessions())));
             return;
         }
         protectConfig(false);
         submit(
-                new OpenSession(limits.negotiateTimeoutMs(timeoutMs), Secrets.bytes(PASSWORD_BYTES)),
+                new OpenSession(
+                        limits.negotiateTimeoutMs(timeoutMs), Secrets.bytes(PASSWORD_BYTES)),
                 false,
                 reply -> done.accept(toSessionOutcome(reply)));
     }
@@ -288,7 +288,10 @@ public final class CoordinationService implements Coordination {
 
     @Override
     public void closeSession(long session, int generation, Consumer<WriteOutcome> done) {
-        submit(new CloseSession(session, generation), true, reply -> done.accept(toWriteOutcome(reply)));
+        submit(
+                new CloseSession(session, generation),
+                true,
+                reply -> done.accept(toWriteOutcome(reply)));
     }
 
     @Override
@@ -319,7 +322,10 @@ public final class CoordinationService implements Coordination {
             List<AclIdentity> identities,
             List<ZnodeChange> changes,
             Consumer<WriteOutcome> done) {
-        write(new CommandBatcher.Chain(), new Write(session, generation, identities, changes), done);
+        write(
+                new CommandBatcher.Chain(),
+                new Write(session, generation, identities, changes),
+                done);
     }
 
     private void write(CommandBatcher.Chain chain, Write write, Consumer<WriteOutcome> done) {
@@ -377,7 +383,8 @@ public final class CoordinationService implements Coordination {
         List<ZnodeChangeResult> results =
                 new ArrayList<>(
                         Collections.nCopies(
-                                changes, new ZnodeChangeResult.Failed(CoordinationError.ROLLED_BACK)));
+                                changes,
+                                new ZnodeChangeResult.Failed(CoordinationError.ROLLED_BACK)));
         results.set(0, new ZnodeChangeResult.Failed(error));
         return new WriteOutcome(outcome.zxid(), results);
     }
@@ -438,12 +445,15 @@ public final class CoordinationService implements Coordination {
         return new SessionWriter() {
             @Override
             public boolean hasCapacity(int bytes, Runnable onCapacity) {
-                return commands.hasCapacity(onCapacity) && largeWrites.hasCapacity(bytes, onCapacity);
+                return commands.hasCapacity(onCapacity)
+                        && largeWrites.hasCapacity(bytes, onCapacity);
             }
 
             @Override
             public void write(
-                    List<AclIdentity> identities, List<ZnodeChange> changes, Consumer<WriteOutcome> done) {
+                    List<AclIdentity> identities,
+                    List<ZnodeChange> changes,
+                    Consumer<WriteOutcome> done) {
                 CoordinationService.this.write(
                         chain, new Write(session, generation, identities, changes), done);
             }
@@ -454,7 +464,9 @@ public final class CoordinationService implements Coordination {
         return reply instanceof ProposalFailure failure
                 ? WriteOutcome.failed(
                         tree().zxid(),
-                        failure.mayHaveApplied() ? CoordinationError.UNKNOWN : CoordinationError.UNAVAILABLE)
+                        failure.mayHaveApplied()
+                                ? CoordinationError.UNKNOWN
+                                : CoordinationError.UNAVAILABLE)
                 : (WriteOutcome) reply;
     }
 

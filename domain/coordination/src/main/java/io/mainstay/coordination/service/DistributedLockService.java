@@ -1,16 +1,16 @@
 package io.mainstay.coordination.service;
 
+import io.mainstay.coordination.api.DistributedLocks;
 import io.mainstay.coordination.api.LockOutcome;
 import io.mainstay.coordination.api.LockOutcome.Reason;
 import io.mainstay.coordination.api.LockRequest;
 import io.mainstay.coordination.api.LockView;
 import io.mainstay.coordination.api.LockView.Holder;
-import io.mainstay.coordination.api.DistributedLocks;
 import io.mainstay.coordination.command.CoordinationCommand;
 import io.mainstay.coordination.command.CoordinationCommand.Acquire;
 import io.mainstay.coordination.command.CoordinationCommand.AddToCounter;
-import io.mainstay.coordination.command.CoordinationCommand.Release;
 import io.mainstay.coordination.command.CoordinationCommand.CancelWait;
+import io.mainstay.coordination.command.CoordinationCommand.Release;
 import io.mainstay.coordination.state.CoordinationMachine;
 import io.mainstay.coordination.state.CoordinationMachine.LockListener;
 import io.mainstay.platform.Clock;
@@ -49,7 +49,8 @@ final class DistributedLockService implements DistributedLocks {
         this.submitter = submitter;
         this.machine = machine;
         this.clock = clock;
-        this.lockWaiters = new ConditionWaiters<>(name -> Optional.ofNullable(machine.locks().get(name)));
+        this.lockWaiters =
+                new ConditionWaiters<>(name -> Optional.ofNullable(machine.locks().get(name)));
         this.counterWaiters = new ConditionWaiters<>(this::counter);
         machine.onLockChange(
                 new LockListener() {
@@ -104,7 +105,8 @@ final class DistributedLockService implements DistributedLocks {
                                                 && waiter.holder().equals(request.holder()));
     }
 
-    private void onWaitEnded(Optional<LockView> lock, LockRequest request, Consumer<LockOutcome> done) {
+    private void onWaitEnded(
+            Optional<LockView> lock, LockRequest request, Consumer<LockOutcome> done) {
         Holder held =
                 lock.map(view -> view.findHolder(request.session(), request.holder())).orElse(null);
         if (held != null) {
@@ -135,14 +137,17 @@ final class DistributedLockService implements DistributedLocks {
 
     private static LockOutcome toLockOutcome(Object reply) {
         return reply instanceof ProposalFailure failure
-                ? new LockOutcome.Rejected(failure.mayHaveApplied() ? Reason.UNKNOWN : Reason.UNAVAILABLE)
+                ? new LockOutcome.Rejected(
+                        failure.mayHaveApplied() ? Reason.UNKNOWN : Reason.UNAVAILABLE)
                 : (LockOutcome) reply;
     }
 
     @Override
     public void release(long session, String name, String holder, Consumer<LockOutcome> done) {
         submitter.submit(
-                new Release(session, name, holder), true, reply -> done.accept(toLockOutcome(reply)));
+                new Release(session, name, holder),
+                true,
+                reply -> done.accept(toLockOutcome(reply)));
     }
 
     @Override
@@ -177,7 +182,8 @@ final class DistributedLockService implements DistributedLocks {
     }
 
     @Override
-    public void addToCounterWithFloor(String counter, long delta, long min, Consumer<@Nullable OptionalLong> done) {
+    public void addToCounterWithFloor(
+            String counter, long delta, long min, Consumer<@Nullable OptionalLong> done) {
         submitter.submit(
                 new AddToCounter(counter, delta, min),
                 delta < 0,

@@ -1,8 +1,8 @@
 package io.mainstay.coordination.service;
 
-import io.mainstay.coordination.api.IdSpan;
-import io.mainstay.coordination.api.IdAllocator;
 import io.mainstay.coordination.api.DistributedLocks;
+import io.mainstay.coordination.api.IdAllocator;
+import io.mainstay.coordination.api.IdSpan;
 import io.mainstay.coordination.command.CoordinationCommand.AddToCounter;
 import io.mainstay.platform.Clock;
 
@@ -91,7 +91,9 @@ final class IdAllocatorService implements IdAllocator {
         locks.addToCounter(
                 counter,
                 elapsedMs + lengthMs,
-                until -> done.accept(until == null ? null : clampSpan(worker, until - lengthMs, until)));
+                until ->
+                        done.accept(
+                                until == null ? null : clampSpan(worker, until - lengthMs, until)));
     }
 
     /// The part of a reserved span before [#maxUntilMs]; `null` if that is empty.
@@ -104,7 +106,9 @@ final class IdAllocatorService implements IdAllocator {
     private int chooseWorker() {
         long maxFromMs = Math.min(earliestMs() + MAX_AHEAD_MS, maxUntilMs() - 1);
         int candidate = random.nextInt(IdSpan.WORKERS);
-        for (int left = MAX_ATTEMPTS; left > 0 && locks.counter(COUNTER_PREFIX + candidate) > maxFromMs; left--) {
+        for (int left = MAX_ATTEMPTS;
+                left > 0 && locks.counter(COUNTER_PREFIX + candidate) > maxFromMs;
+                left--) {
             candidate = random.nextInt(IdSpan.WORKERS);
         }
         return candidate;

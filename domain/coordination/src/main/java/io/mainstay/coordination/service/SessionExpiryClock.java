@@ -72,7 +72,8 @@ final class SessionExpiryClock {
         }
         List<SessionView> expired = new ArrayList<>();
         for (SessionView session : sessions) {
-            LastHeartbeat last = lastHeartbeats.computeIfAbsent(session.id(), none -> new LastHeartbeat(now));
+            LastHeartbeat last =
+                    lastHeartbeats.computeIfAbsent(session.id(), none -> new LastHeartbeat(now));
             if (last.generation != session.generation()) {
                 last.generation = session.generation();
                 last.atNanos = now;
@@ -83,7 +84,8 @@ final class SessionExpiryClock {
         }
         if (lastHeartbeats.size() > 2 * sessions.size() + 64) {
             // Use a set, because retainAll looks up every key.
-            lastHeartbeats.keySet()
+            lastHeartbeats
+                    .keySet()
                     .retainAll(sessions.stream().map(SessionView::id).collect(Collectors.toSet()));
         }
         expired.sort(Comparator.comparingLong(SessionView::id));

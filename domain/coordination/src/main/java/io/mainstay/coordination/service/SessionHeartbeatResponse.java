@@ -13,7 +13,8 @@ import java.util.List;
 /// @param ended the sessions that have ended or are being expired
 record SessionHeartbeatResponse(boolean fromLeader, List<Long> ended) {
 
-    static final SessionHeartbeatResponse NOT_LEADER = new SessionHeartbeatResponse(false, List.of());
+    static final SessionHeartbeatResponse NOT_LEADER =
+            new SessionHeartbeatResponse(false, List.of());
 
     private static final RpcMethod.Codec<List<Long>> REQUEST_CODEC =
             new RpcMethod.Codec<>() {
@@ -49,7 +50,8 @@ record SessionHeartbeatResponse(boolean fromLeader, List<Long> ended) {
                 @Override
                 public SessionHeartbeatResponse read(ByteBuffer bytes) {
                     return bytes.hasRemaining()
-                            ? new SessionHeartbeatResponse(bytes.get() == 1, REQUEST_CODEC.read(bytes))
+                            ? new SessionHeartbeatResponse(
+                                    bytes.get() == 1, REQUEST_CODEC.read(bytes))
                             : new SessionHeartbeatResponse(true, List.of());
                 }
             };
@@ -63,6 +65,9 @@ record SessionHeartbeatResponse(boolean fromLeader, List<Long> ended) {
     /// @param tree the tree number
     static RpcMethod<List<Long>, SessionHeartbeatResponse> rpcType(int tree) {
         return new RpcMethod<>(
-                RpcMethod.Numbers.COORDINATION_HEARTBEATS + tree - 1, TIMEOUT_MS, REQUEST_CODEC, RESPONSE_CODEC);
+                RpcMethod.Numbers.COORDINATION_HEARTBEATS + tree - 1,
+                TIMEOUT_MS,
+                REQUEST_CODEC,
+                RESPONSE_CODEC);
     }
 }

@@ -3,8 +3,8 @@ package io.mainstay.coordination.service;
 import io.mainstay.coordination.api.SessionView;
 import io.mainstay.coordination.state.CoordinationMachine;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.platform.Clock;
 
 import org.slf4j.Logger;
@@ -49,7 +49,8 @@ final class SessionTracker {
     private final RpcMethod<List<Long>, SessionHeartbeatResponse> heartbeatRpc;
     private final SessionCloser closer;
     private final SessionExpiryClock expiryClock = new SessionExpiryClock();
-    private final ConcurrentLinkedQueue<PendingHeartbeat> heartbeats = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<PendingHeartbeat> heartbeats =
+            new ConcurrentLinkedQueue<>();
 
     /// Sessions whose close command is pending. Entries are added while holding this object's lock.
     private final ConcurrentHashMap<Long, Boolean> expiring = new ConcurrentHashMap<>();
@@ -127,7 +128,9 @@ final class SessionTracker {
 
     void tick(long now) {
         List<PendingHeartbeat> batch = new ArrayList<>();
-        for (PendingHeartbeat heartbeat = heartbeats.poll(); heartbeat != null; heartbeat = heartbeats.poll()) {
+        for (PendingHeartbeat heartbeat = heartbeats.poll();
+                heartbeat != null;
+                heartbeat = heartbeats.poll()) {
             batch.add(heartbeat);
         }
         int term = leadingTerm;
@@ -143,7 +146,9 @@ final class SessionTracker {
         if (!batch.isEmpty()) {
             confirmLeadership(
                     term,
-                    () -> batch.forEach(heartbeat -> heartbeat.done.accept(isAlive(heartbeat.session))),
+                    () ->
+                            batch.forEach(
+                                    heartbeat -> heartbeat.done.accept(isAlive(heartbeat.session))),
                     () -> retryOrFail(batch));
         }
         int ticksPerCheck = 1 + machine.sessions().size() / SESSIONS_PER_TICK;
@@ -160,7 +165,8 @@ final class SessionTracker {
     }
 
     private synchronized List<SessionView> markExpired(long now) {
-        List<SessionView> expired = new ArrayList<>(expiryClock.findExpired(now, machine.sessions()));
+        List<SessionView> expired =
+                new ArrayList<>(expiryClock.findExpired(now, machine.sessions()));
         expired.removeIf(session -> expiring.putIfAbsent(session.id(), true) != null);
         return expired;
     }
@@ -168,7 +174,9 @@ final class SessionTracker {
     /// Runs `onConfirmed` if this node still leads in `term` after this call and has applied
     /// everything committed before it. Otherwise runs `onUnconfirmed`.
     private void confirmLeadership(int term, Runnable onConfirmed, Runnable onUnconfirmed) {
-        group.awaitReadable(() -> (leadingTerm == term ? onConfirmed : onUnconfirmed).run(), reason -> onUnconfirmed.run());
+        group.awaitReadable(
+                () -> (leadingTerm == term ? onConfirmed : onUnconfirmed).run(),
+                reason -> onUnconfirmed.run());
     }
 
     private void forwardToLeader(List<PendingHeartbeat> batch) {
@@ -183,14 +191,22 @@ final class SessionTracker {
             retryOrFail(batch);
             return;
         }
-        rpc.call(leader, heartbeatRpc, List.copyOf(sessions), response -> onLeaderResponse(batch, response));
+        rpc.call(
+                leader,
+                heartbeatRpc,
+                List.copyOf(sessions),
+                response -> onLeaderResponse(batch, response));
     }
 
-    private void onLeaderResponse(List<PendingHeartbeat> batch, Optional<SessionHeartbeatResponse> response) {
+    private void onLeaderResponse(
+            List<PendingHeartbeat> batch, Optional<SessionHeartbeatResponse> response) {
         if (response.isEmpty() || !response.get().fromLeader()) {
             retryOrFail(batch);
         } else {
-            batch.forEach(heartbeat -> heartbeat.done.accept(!response.get().ended().contains(heartbeat.session)));
+            batch.forEach(
+                    heartbeat ->
+                            heartbeat.done.accept(
+                                    !response.get().ended().contains(heartbeat.session)));
         }
     }
 
@@ -204,7 +220,8 @@ final class SessionTracker {
         }
     }
 
-    private void onForwardedHeartbeats(List<Long> sessions, Consumer<SessionHeartbeatResponse> done) {
+    private void onForwardedHeartbeats(
+            List<Long> sessions, Consumer<SessionHeartbeatResponse> done) {
         int term = leadingTerm;
         if (term < 0) {
             done.accept(SessionHeartbeatResponse.NOT_LEADER);

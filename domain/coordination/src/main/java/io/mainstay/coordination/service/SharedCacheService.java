@@ -1,12 +1,12 @@
 package io.mainstay.coordination.service;
 
-import io.mainstay.coordination.api.SharedCaches;
-import io.mainstay.coordination.api.ZnodeChange;
-import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.CreateMode;
+import io.mainstay.coordination.api.SharedCaches;
 import io.mainstay.coordination.api.WriteOutcome;
+import io.mainstay.coordination.api.ZnodeChange;
+import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.coordination.service.CacheEntry.Kind;
 import io.mainstay.coordination.tree.Acl;
 import io.mainstay.coordination.tree.AclIdentity;
@@ -63,7 +63,11 @@ final class SharedCacheService implements SharedCaches {
 
     /// @param deadlineNanos the end of the wait for another client's load
     /// @param retriesLeft the remaining retries after lost races
-    private record Lookup(LookupRequest request, long deadlineNanos, int retriesLeft, Consumer<LookupResult> done) {
+    private record Lookup(
+            LookupRequest request,
+            long deadlineNanos,
+            int retriesLeft,
+            Consumer<LookupResult> done) {
 
         Lookup retry() {
             return new Lookup(request, deadlineNanos, retriesLeft - 1, done);
@@ -91,7 +95,12 @@ final class SharedCacheService implements SharedCaches {
 
     @Override
     public void lookup(LookupRequest request, Consumer<LookupResult> done) {
-        attemptLookup(new Lookup(request, clock.nanoTime() + request.waitMs() * 1_000_000, MAX_RETRIES, done));
+        attemptLookup(
+                new Lookup(
+                        request,
+                        clock.nanoTime() + request.waitMs() * 1_000_000,
+                        MAX_RETRIES,
+                        done));
     }
 
     private void attemptLookup(Lookup lookup) {
@@ -108,7 +117,9 @@ final class SharedCacheService implements SharedCaches {
                 lookup.done.accept(new LookupResult.Busy());
             }
         } else if (coordination.tree().dataBytes() > MAX_TREE_BYTES) {
-            lookup.done.accept(new LookupResult.Unavailable("the caches have reached their memory limit (an eighth of the heap)"));
+            lookup.done.accept(
+                    new LookupResult.Unavailable(
+                            "the caches have reached their memory limit (an eighth of the heap)"));
         } else {
             claimLoad(lookup, node);
         }
@@ -130,21 +141,25 @@ final class SharedCacheService implements SharedCaches {
                                 lookup.done.accept(new LookupResult.Miss(znode.mzxid()));
                         case ZnodeChangeResult.Changed(Znode znode) ->
                                 lookup.done.accept(new LookupResult.Miss(znode.mzxid()));
-                        case ZnodeChangeResult.Failed(CoordinationError error) -> onClaimFailed(lookup, error);
+                        case ZnodeChangeResult.Failed(CoordinationError error) ->
+                                onClaimFailed(lookup, error);
                         case ZnodeChangeResult.Deleted _, ZnodeChangeResult.Checked _ ->
-                                throw new IllegalStateException("Unexpected result for a cache write");
+                                throw new IllegalStateException(
+                                        "Unexpected result for a cache write");
                     }
                 });
     }
 
     private void onClaimFailed(Lookup lookup, CoordinationError error) {
         if (lookup.retriesLeft == 0 || !isRetriable(error)) {
-            lookup.done.accept(new LookupResult.Unavailable("cannot write to the cache now: " + error));
+            lookup.done.accept(
+                    new LookupResult.Unavailable("cannot write to the cache now: " + error));
         } else if (error == CoordinationError.NO_NODE) {
             createParents(lookup.request.cache(), () -> attemptLookup(lookup.retry()));
         } else {
             coordination.sync(
-                    () -> attemptLookup(lookup.retry()), reason -> lookup.done.accept(new LookupResult.Unavailable(reason)));
+                    () -> attemptLookup(lookup.retry()),
+                    reason -> lookup.done.accept(new LookupResult.Unavailable(reason)));
         }
     }
 
@@ -162,7 +177,9 @@ final class SharedCacheService implements SharedCaches {
         if (node != null && node.ttlMs() >= lifetimeMs) {
             return List.of(new ZnodeChange.SetData(path, data, node.version()));
         }
-        ZnodeChange create = new ZnodeChange.Create(path, data, DENY_ALL, CreateMode.TTL, lifetimeMs + TTL_MARGIN_MS);
+        ZnodeChange create =
+                new ZnodeChange.Create(
+                        path, data, DENY_ALL, CreateMode.TTL, lifetimeMs + TTL_MARGIN_MS);
         // A znode's TTL cannot be changed, so recreate the znode.
         return node == null
                 ? List.of(create)
@@ -177,7 +194,8 @@ final class SharedCacheService implements SharedCaches {
     private static ZnodeChangeResult result(WriteOutcome outcome) {
         ZnodeChangeResult result = outcome.results().getLast();
         for (ZnodeChangeResult one : outcome.results()) {
-            if (one instanceof ZnodeChangeResult.Failed(CoordinationError error) && isRetriable(error)) {
+            if (one instanceof ZnodeChangeResult.Failed(CoordinationError error)
+                    && isRetriable(error)) {
                 result = one;
             }
         }
@@ -191,7 +209,12 @@ final class SharedCacheService implements SharedCaches {
         parents.add(new ZnodeChange.Create(ROOT_PARENT, null, DENY_ALL, CreateMode.PERSISTENT, 0));
         parents.add(new ZnodeChange.Create(ROOT, null, DENY_ALL, CreateMode.PERSISTENT, 0));
         parents.add(
-                new ZnodeChange.Create(ROOT + "/" + encodeSegment(cache), null, DENY_ALL, CreateMode.CONTAINER, 0));
+                new ZnodeChange.Create(
+                        ROOT + "/" + encodeSegment(cache),
+                        null,
+                        DENY_ALL,
+                        CreateMode.CONTAINER,
+                        0));
         createEach(parents, 0, then);
     }
 
@@ -269,15 +292,24 @@ final class SharedCacheService implements SharedCaches {
                                                 done,
                                                 () ->
                                                         replace(
-                                                                cache, key, token, entry, lifetimeMs,
-                                                                retriesLeft - 1, done)));
+                                                                cache,
+                                                                key,
+                                                                token,
+                                                                entry,
+                                                                lifetimeMs,
+                                                                retriesLeft - 1,
+                                                                done)));
                     }
                 },
                 _ -> done.accept(false));
     }
 
     private void onReplaceResult(
-            ZnodeChangeResult result, String cache, int retriesLeft, Consumer<Boolean> done, Runnable retry) {
+            ZnodeChangeResult result,
+            String cache,
+            int retriesLeft,
+            Consumer<Boolean> done,
+            Runnable retry) {
         if (!(result instanceof ZnodeChangeResult.Failed(CoordinationError error))) {
             done.accept(true);
         } else if (retriesLeft == 0 || !isRetriable(error)) {

@@ -1,7 +1,7 @@
 package io.mainstay.coordination.service;
 
-import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.api.ImportedZnode;
+import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.tree.Znode;
 import io.mainstay.coordination.tree.ZnodeTree;
 

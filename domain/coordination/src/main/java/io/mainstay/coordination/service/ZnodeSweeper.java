@@ -48,7 +48,8 @@ final class ZnodeSweeper {
 
     /// Runs on the apply thread, which owns the machine.
     private void sweep(String after, boolean includeContainers) {
-        List<String> paths = machine.findExpired(group.timeMs(), includeContainers, after, BATCH_PATHS);
+        List<String> paths =
+                machine.findExpired(group.timeMs(), includeContainers, after, BATCH_PATHS);
         if (paths.isEmpty()) {
             running = false;
             return;

@@ -1,7 +1,5 @@
 package io.mainstay.coordination.state;
 
-import io.mainstay.coordination.api.ZnodeChangeResult;
-import io.mainstay.coordination.api.ZnodeChangeResult.Failed;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.ImportOutcome;
 import io.mainstay.coordination.api.ImportedZnode;
@@ -10,19 +8,21 @@ import io.mainstay.coordination.api.LockView;
 import io.mainstay.coordination.api.SessionOutcome;
 import io.mainstay.coordination.api.SessionView;
 import io.mainstay.coordination.api.WriteOutcome;
+import io.mainstay.coordination.api.ZnodeChangeResult;
+import io.mainstay.coordination.api.ZnodeChangeResult.Failed;
 import io.mainstay.coordination.command.CoordinationCommand;
 import io.mainstay.coordination.command.CoordinationCommand.Acquire;
-import io.mainstay.coordination.command.CoordinationCommand.AttachSession;
-import io.mainstay.coordination.command.CoordinationCommand.CloseSession;
 import io.mainstay.coordination.command.CoordinationCommand.AddToCounter;
-import io.mainstay.coordination.command.CoordinationCommand.RemoveFilter;
+import io.mainstay.coordination.command.CoordinationCommand.AddToFilter;
+import io.mainstay.coordination.command.CoordinationCommand.AttachSession;
+import io.mainstay.coordination.command.CoordinationCommand.CancelWait;
+import io.mainstay.coordination.command.CoordinationCommand.CloseSession;
 import io.mainstay.coordination.command.CoordinationCommand.Import;
 import io.mainstay.coordination.command.CoordinationCommand.OpenSession;
 import io.mainstay.coordination.command.CoordinationCommand.RaiseZxid;
 import io.mainstay.coordination.command.CoordinationCommand.Release;
-import io.mainstay.coordination.command.CoordinationCommand.AddToFilter;
+import io.mainstay.coordination.command.CoordinationCommand.RemoveFilter;
 import io.mainstay.coordination.command.CoordinationCommand.Sweep;
-import io.mainstay.coordination.command.CoordinationCommand.CancelWait;
 import io.mainstay.coordination.command.CoordinationCommand.Write;
 import io.mainstay.coordination.command.CoordinationCommandCodec;
 import io.mainstay.coordination.tree.TreeChange;
@@ -72,7 +72,8 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
     /// Paths of containers and TTL znodes.
     private final TreeSet<String> expirablePaths = new TreeSet<>();
 
-    private final ConcurrentHashMap<Long, SessionView> publishedSessions = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Long, SessionView> publishedSessions =
+            new ConcurrentHashMap<>();
     private final TreeSet<Long> changedSessions = new TreeSet<>();
     private final List<LongConsumer> endListeners = new CopyOnWriteArrayList<>();
     private List<TreeChange> unpublished = new ArrayList<>();
@@ -204,7 +205,8 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
             return WriteOutcome.failed(tree.zxid(), error);
         }
         TreeEdit edit = new TreeEdit(tree, tree.zxid() + 1, timeMs);
-        ZnodeWriteProcessor processor = new ZnodeWriteProcessor(edit, write.session(), write.identities());
+        ZnodeWriteProcessor processor =
+                new ZnodeWriteProcessor(edit, write.session(), write.identities());
         List<ZnodeChangeResult> results = new ArrayList<>(write.changes().size());
         for (var change : write.changes()) {
             ZnodeChangeResult result = processor.apply(change);
@@ -369,12 +371,15 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
     /// @param includeContainers false to check only TTL znodes
     /// @param after return only paths that sort after this one
     /// @param maxPaths the max result size; long paths reduce it, so that they fit into one command
-    public List<String> findExpired(long nowMs, boolean includeContainers, String after, int maxPaths) {
+    public List<String> findExpired(
+            long nowMs, boolean includeContainers, String after, int maxPaths) {
         List<String> paths = new ArrayList<>();
         int chars = 0;
         for (String path : expirablePaths.tailSet(after, false)) {
             Znode node = tree.find(path);
-            if (node != null && (includeContainers || !node.isContainer()) && isExpired(node, nowMs)) {
+            if (node != null
+                    && (includeContainers || !node.isContainer())
+                    && isExpired(node, nowMs)) {
                 chars += path.length();
                 if (paths.size() == maxPaths || (chars > MAX_SWEEP_CHARS && !paths.isEmpty())) {
                     break;
@@ -452,7 +457,8 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
                 ended.add(id);
             } else {
                 passwords.put(id, session.password);
-                publishedSessions.put(id, new SessionView(id, session.timeoutMs, session.generation));
+                publishedSessions.put(
+                        id, new SessionView(id, session.timeoutMs, session.generation));
             }
         }
         changedSessions.clear();

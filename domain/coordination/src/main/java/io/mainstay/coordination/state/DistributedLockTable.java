@@ -59,7 +59,9 @@ final class DistributedLockTable {
             if (locks.size() >= MAX_ENTRIES) {
                 return new LockOutcome.Rejected(Reason.TOO_MANY);
             }
-            lock = new LockView(request.name(), request.totalPermits(), List.of(), List.of(), token);
+            lock =
+                    new LockView(
+                            request.name(), request.totalPermits(), List.of(), List.of(), token);
         }
         Holder current = lock.findHolder(request.session(), request.holder());
         if (current != null) {
@@ -69,7 +71,8 @@ final class DistributedLockTable {
         if (position >= 0) {
             return new LockOutcome.Busy(position);
         }
-        if (lock.totalPermits() != request.totalPermits() || isBarrier(lock, request) != isBarrier(request)) {
+        if (lock.totalPermits() != request.totalPermits()
+                || isBarrier(lock, request) != isBarrier(request)) {
             return new LockOutcome.Rejected(Reason.OTHER_SIZE);
         }
         if (lock.held().size() + lock.waiting().size() >= MAX_HOLDERS_PER_LOCK) {
@@ -83,7 +86,9 @@ final class DistributedLockTable {
             put(next);
             indexSession(request.session(), request.name());
         }
-        return granted ? new LockOutcome.Granted(token) : new LockOutcome.Busy(lock.waiting().size());
+        return granted
+                ? new LockOutcome.Granted(token)
+                : new LockOutcome.Busy(lock.waiting().size());
     }
 
     private static boolean isBarrier(LockRequest request) {
@@ -134,7 +139,9 @@ final class DistributedLockTable {
         while (next < max && waiting.get(next).permits() <= free) {
             Holder entry = waiting.get(next++);
             free -= entry.permits();
-            held.add(new Holder(entry.session(), entry.holder(), entry.permits(), token, entry.data()));
+            held.add(
+                    new Holder(
+                            entry.session(), entry.holder(), entry.permits(), token, entry.data()));
         }
         return new LockView(
                 lock.name(),
@@ -147,10 +154,12 @@ final class DistributedLockTable {
     LockOutcome release(long session, String name, String holder, long token) {
         LockView lock = locks.get(name);
         if (lock == null
-                || lock.findHolder(session, holder) == null && queuePosition(lock, session, holder) < 0) {
+                || lock.findHolder(session, holder) == null
+                        && queuePosition(lock, session, holder) < 0) {
             return new LockOutcome.NotHeld();
         }
-        removeHolders(lock, entry -> entry.session() == session && entry.holder().equals(holder), token);
+        removeHolders(
+                lock, entry -> entry.session() == session && entry.holder().equals(holder), token);
         unindexSession(session, name);
         return new LockOutcome.Released();
     }
@@ -170,8 +179,13 @@ final class DistributedLockTable {
 
     private void removeHolders(LockView lock, HolderPredicate removed, long token) {
         List<Holder> held = lock.held().stream().filter(entry -> !removed.matches(entry)).toList();
-        List<Holder> waiting = lock.waiting().stream().filter(entry -> !removed.matches(entry)).toList();
-        put(grant(new LockView(lock.name(), lock.totalPermits(), held, waiting, token), waiting, token));
+        List<Holder> waiting =
+                lock.waiting().stream().filter(entry -> !removed.matches(entry)).toList();
+        put(
+                grant(
+                        new LockView(lock.name(), lock.totalPermits(), held, waiting, token),
+                        waiting,
+                        token));
     }
 
     /// Releases all locks of an ended session and grants them to the next waiters.
@@ -227,7 +241,8 @@ final class DistributedLockTable {
         if (newValue < min) {
             return counter(name);
         }
-        if (!LockRequest.isValidName(name) || !counters.containsKey(name) && counters.size() >= MAX_ENTRIES) {
+        if (!LockRequest.isValidName(name)
+                || !counters.containsKey(name) && counters.size() >= MAX_ENTRIES) {
             return null;
         }
         if (newValue == 0) {

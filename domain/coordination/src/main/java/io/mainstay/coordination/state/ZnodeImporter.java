@@ -1,10 +1,10 @@
 package io.mainstay.coordination.state;
 
 import io.mainstay.coordination.api.ImportedZnode;
-import io.mainstay.coordination.tree.ZnodeAcl;
-import io.mainstay.coordination.tree.ZnodeAclResolver;
 import io.mainstay.coordination.tree.TreeEdit;
 import io.mainstay.coordination.tree.Znode;
+import io.mainstay.coordination.tree.ZnodeAcl;
+import io.mainstay.coordination.tree.ZnodeAclResolver;
 import io.mainstay.coordination.tree.ZnodePath;
 
 import org.jspecify.annotations.Nullable;

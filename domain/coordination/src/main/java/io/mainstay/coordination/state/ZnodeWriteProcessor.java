@@ -1,5 +1,7 @@
 package io.mainstay.coordination.state;
 
+import io.mainstay.coordination.api.CoordinationError;
+import io.mainstay.coordination.api.CreateMode;
 import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.api.ZnodeChange.CheckVersion;
 import io.mainstay.coordination.api.ZnodeChange.Create;
@@ -8,14 +10,12 @@ import io.mainstay.coordination.api.ZnodeChange.SetAcl;
 import io.mainstay.coordination.api.ZnodeChange.SetData;
 import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.coordination.api.ZnodeChangeResult.Failed;
-import io.mainstay.coordination.api.CoordinationError;
-import io.mainstay.coordination.api.CreateMode;
-import io.mainstay.coordination.tree.ZnodeAcl;
-import io.mainstay.coordination.tree.ZnodeAclResolver;
 import io.mainstay.coordination.tree.Acl;
 import io.mainstay.coordination.tree.AclIdentity;
 import io.mainstay.coordination.tree.TreeEdit;
 import io.mainstay.coordination.tree.Znode;
+import io.mainstay.coordination.tree.ZnodeAcl;
+import io.mainstay.coordination.tree.ZnodeAclResolver;
 import io.mainstay.coordination.tree.ZnodePath;
 
 import org.jspecify.annotations.Nullable;
@@ -162,7 +162,8 @@ final class ZnodeWriteProcessor {
         }
         byte @Nullable [] data = set.data();
         long deltaBytes = (data == null ? 0 : data.length) - (long) node.dataLength();
-        @Nullable String quotaRoot = deltaBytes == 0 ? null : ZnodeQuotas.findQuotaRoot(edit, set.path());
+        @Nullable String quotaRoot =
+                deltaBytes == 0 ? null : ZnodeQuotas.findQuotaRoot(edit, set.path());
         if (quotaRoot != null && ZnodeQuotas.exceedsHardLimit(edit, quotaRoot, 0, deltaBytes)) {
             return failed(CoordinationError.QUOTA_EXCEEDED);
         }

@@ -62,9 +62,7 @@ public final class TreeBuilder {
         OpenZnode parent = stack.getLast();
         lastPath.setLength(parent.pathLength);
         Check.that(
-                name.compareTo(parent.lastName) > 0,
-                "Children of '%s' are not in order",
-                lastPath);
+                name.compareTo(parent.lastName) > 0, "Children of '%s' are not in order", lastPath);
         parent.lastName = name;
         return lastPath.append('/').append(name).toString();
     }

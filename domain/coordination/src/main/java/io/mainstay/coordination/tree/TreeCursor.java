@@ -26,7 +26,9 @@ public final class TreeCursor {
         }
 
         @Nullable Znode nextChild() {
-            if (page.isEmpty() && parent.children().forEachAfter(lastName, ZnodeChildren.MAX_WIDTH, page::add) > 0) {
+            if (page.isEmpty()
+                    && parent.children().forEachAfter(lastName, ZnodeChildren.MAX_WIDTH, page::add)
+                            > 0) {
                 lastName = page.getLast().name();
             }
             return page.poll();

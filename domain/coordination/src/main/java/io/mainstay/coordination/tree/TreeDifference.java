@@ -45,7 +45,8 @@ final class TreeDifference {
                 .forEach(
                         child -> {
                             if (now.children().get(child.name()) == null) {
-                                addDeletions(ZnodePath.child(path, child.name()), child, now.pzxid());
+                                addDeletions(
+                                        ZnodePath.child(path, child.name()), child, now.pzxid());
                             }
                         });
         now.children()

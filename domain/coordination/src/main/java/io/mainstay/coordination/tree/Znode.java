@@ -75,13 +75,14 @@ public final class Znode {
 
     /// A new znode without children.
     public static Znode created(
-            String name,
-            byte @Nullable [] data,
-            ZnodeAcl acl,
-            long owner,
-            long zxid,
-            long timeMs) {
-        return of(name, data, acl, zxid, timeMs, new ExtendedStat(zxid, zxid, timeMs, owner, 0, 0, 0));
+            String name, byte @Nullable [] data, ZnodeAcl acl, long owner, long zxid, long timeMs) {
+        return of(
+                name,
+                data,
+                acl,
+                zxid,
+                timeMs,
+                new ExtendedStat(zxid, zxid, timeMs, owner, 0, 0, 0));
     }
 
     /// A znode read from a snapshot, still without children.

@@ -7,8 +7,7 @@ import java.util.List;
 public record ZnodeAcl(List<Acl> entries) {
 
     /// Grants all permissions to all clients. Most znodes have this ACL.
-    public static final ZnodeAcl OPEN =
-            new ZnodeAcl(List.of(new Acl(Acl.ALL, AclIdentity.ANYONE)));
+    public static final ZnodeAcl OPEN = new ZnodeAcl(List.of(new Acl(Acl.ALL, AclIdentity.ANYONE)));
 
     public ZnodeAcl {
         entries = List.copyOf(entries);
@@ -24,7 +23,8 @@ public record ZnodeAcl(List<Acl> entries) {
         }
         for (Acl entry : entries) {
             if ((entry.permissions() & permission) != 0
-                    && (entry.identity().equals(AclIdentity.ANYONE) || matches(entry.identity(), identities))) {
+                    && (entry.identity().equals(AclIdentity.ANYONE)
+                            || matches(entry.identity(), identities))) {
                 return true;
             }
         }

@@ -31,7 +31,8 @@ public abstract sealed class ZnodeChildren {
     }
 
     private static <T> T[] chunk(T[] all, int number) {
-        return Arrays.copyOfRange(all, number * MAX_WIDTH, Math.min(all.length, (number + 1) * MAX_WIDTH));
+        return Arrays.copyOfRange(
+                all, number * MAX_WIDTH, Math.min(all.length, (number + 1) * MAX_WIDTH));
     }
 
     private static Branch branch(ZnodeChildren[] parts) {
@@ -306,7 +307,8 @@ public abstract sealed class ZnodeChildren {
                 return new ZnodeChildren[] {new Branch(newParts, newFirstKeys, newSize)};
             }
             int at = index + 1;
-            ZnodeChildren[] grown = inserted(newParts, at, changed[1], new ZnodeChildren[newParts.length + 1]);
+            ZnodeChildren[] grown =
+                    inserted(newParts, at, changed[1], new ZnodeChildren[newParts.length + 1]);
             String[] grownFirstKeys =
                     inserted(newFirstKeys, at, changed[1].firstKey(), new String[grown.length]);
             if (grown.length <= MAX_WIDTH) {
@@ -314,7 +316,8 @@ public abstract sealed class ZnodeChildren {
             }
             int split = splitPoint(grown.length, at);
             return new ZnodeChildren[] {
-                part(grown, grownFirstKeys, 0, split), part(grown, grownFirstKeys, split, grown.length)
+                part(grown, grownFirstKeys, 0, split),
+                part(grown, grownFirstKeys, split, grown.length)
             };
         }
 
@@ -343,9 +346,7 @@ public abstract sealed class ZnodeChildren {
                 return new Branch(newParts, firstKeys, newSize);
             }
             ZnodeChildren merged =
-                    neighbour > index
-                            ? rest.merge(parts[neighbour])
-                            : parts[neighbour].merge(rest);
+                    neighbour > index ? rest.merge(parts[neighbour]) : parts[neighbour].merge(rest);
             int second = Math.max(index, neighbour);
             ZnodeChildren[] shrunk = without(parts, second, new ZnodeChildren[parts.length - 1]);
             shrunk[second - 1] = merged;

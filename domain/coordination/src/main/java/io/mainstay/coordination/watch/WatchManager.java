@@ -1,9 +1,9 @@
 package io.mainstay.coordination.watch;
 
-import io.mainstay.coordination.tree.ZnodeAcl;
 import io.mainstay.coordination.tree.TreeChange;
 import io.mainstay.coordination.tree.TreeListener;
 import io.mainstay.coordination.tree.Znode;
+import io.mainstay.coordination.tree.ZnodeAcl;
 import io.mainstay.coordination.tree.ZnodePath;
 import io.mainstay.coordination.tree.ZnodeTree;
 
@@ -96,7 +96,8 @@ public final class WatchManager implements TreeListener {
                 fireChildWatches(current, path, change.zxid());
             }
             case DELETED -> {
-                fireDataWatches(event(WatchEvent.Kind.DELETED, path, change), WatchKind.CHILDREN.bit);
+                fireDataWatches(
+                        event(WatchEvent.Kind.DELETED, path, change), WatchKind.CHILDREN.bit);
                 fireChildWatches(current, path, change.zxid());
             }
             case DATA -> fireDataWatches(event(WatchEvent.Kind.DATA_CHANGED, path, change), 0);
@@ -131,7 +132,8 @@ public final class WatchManager implements TreeListener {
         int oneShotKinds = WatchKind.DATA.bit | extraKinds;
         int matchingKinds = oneShotKinds | WatchKind.PERSISTENT.bit | WatchKind.RECURSIVE.bit;
         if (!table.hasRecursive()) {
-            table.fire(event.path(), matchingKinds, oneShotKinds, watcher -> watcher.onEvent(event));
+            table.fire(
+                    event.path(), matchingKinds, oneShotKinds, watcher -> watcher.onEvent(event));
             return;
         }
         Set<ZnodeWatcher> notified = new HashSet<>();
@@ -167,7 +169,11 @@ public final class WatchManager implements TreeListener {
     }
 
     private ZnodeTree read(
-            String path, ZnodeWatcher watcher, WatchKind kind, boolean watchIfAbsent, Predicate<Znode> canRead) {
+            String path,
+            ZnodeWatcher watcher,
+            WatchKind kind,
+            boolean watchIfAbsent,
+            Predicate<Znode> canRead) {
         synchronized (lock) {
             ZnodeTree current = tree;
             Znode node = current.find(path);

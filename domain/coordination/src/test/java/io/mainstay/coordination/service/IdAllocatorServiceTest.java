@@ -2,11 +2,11 @@ package io.mainstay.coordination.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.coordination.api.DistributedLocks;
 import io.mainstay.coordination.api.IdSpan;
 import io.mainstay.coordination.api.LockOutcome;
 import io.mainstay.coordination.api.LockRequest;
 import io.mainstay.coordination.api.LockView;
-import io.mainstay.coordination.api.DistributedLocks;
 import io.mainstay.coordination.command.CoordinationCommand.AddToCounter;
 import io.mainstay.platform.Clock;
 
@@ -64,7 +64,9 @@ class IdAllocatorServiceTest {
             int nodeIndex = random.nextInt(clocks.length);
             if (nodes[nodeIndex] == null || random.nextInt(200) == 0) {
                 // Restart the node, which loses its local state.
-                nodes[nodeIndex] = new IdAllocatorService(counters, clocks[nodeIndex], new Random(random.nextInt(2)));
+                nodes[nodeIndex] =
+                        new IdAllocatorService(
+                                counters, clocks[nodeIndex], new Random(random.nextInt(2)));
                 last[nodeIndex] = 0;
             }
             clocks[nodeIndex].nowMs +=

@@ -9,9 +9,9 @@ import io.mainstay.coordination.command.CoordinationCommandCodec;
 import io.mainstay.kernel.group.FaultMix;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.SimHost;
+import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.SimWorkload;
 
 import org.junit.jupiter.api.Test;
 
@@ -101,7 +101,8 @@ class SessionSimulationTest {
                     MachineId.COORDINATION,
                     CoordinationCommandCodec.LEVEL,
                     CoordinationCommandCodec.encode(
-                            new CoordinationCommand.AddToCounter("counter", random.nextInt(5) - 2)));
+                            new CoordinationCommand.AddToCounter(
+                                    "counter", random.nextInt(5) - 2)));
         }
 
         private int confirmations() {

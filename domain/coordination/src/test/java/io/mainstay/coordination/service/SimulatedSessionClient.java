@@ -4,13 +4,13 @@ import static io.mainstay.coordination.service.SimulatedTree.MS;
 import static io.mainstay.coordination.service.SimulatedTree.SESSION_MS;
 import static io.mainstay.kernel.group.SimHost.require;
 
-import io.mainstay.coordination.api.ZnodeChange;
-import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.coordination.api.CreateMode;
 import io.mainstay.coordination.api.LockOutcome;
 import io.mainstay.coordination.api.LockRequest;
 import io.mainstay.coordination.api.SessionOutcome;
 import io.mainstay.coordination.api.WriteOutcome;
+import io.mainstay.coordination.api.ZnodeChange;
+import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.coordination.service.SimulatedTree.Node;
 import io.mainstay.coordination.tree.Acl;
 import io.mainstay.coordination.tree.AclIdentity;
@@ -67,7 +67,8 @@ final class SimulatedSessionClient {
     int expired;
     int confirmations;
 
-    SimulatedSessionClient(SimulatedTree tree, List<SimulatedSessionClient> all, RandomGenerator random) {
+    SimulatedSessionClient(
+            SimulatedTree tree, List<SimulatedSessionClient> all, RandomGenerator random) {
         this.tree = tree;
         this.all = all;
         this.random = random;
@@ -75,7 +76,8 @@ final class SimulatedSessionClient {
 
     /// Runs one step at the simulated time `now`.
     void step(long now, BiConsumer<Long, Runnable> later) {
-        if (connectedNode != null && !connectedNode.host.isAlive() || session != null && now - lastConfirmedAt > READ_TIMEOUT) {
+        if (connectedNode != null && !connectedNode.host.isAlive()
+                || session != null && now - lastConfirmedAt > READ_TIMEOUT) {
             disconnect(now);
         }
         if (connectedNode == null) {
@@ -134,7 +136,9 @@ final class SimulatedSessionClient {
                     if (previous == null) {
                         node.service().openSession(SESSION_MS, done);
                     } else {
-                        node.service().attachSession(previous.session(), previous.password(), SESSION_MS, done);
+                        node.service()
+                                .attachSession(
+                                        previous.session(), previous.password(), SESSION_MS, done);
                     }
                 },
                 outcome -> onConnected(now, node, outcome));
@@ -206,7 +210,8 @@ final class SimulatedSessionClient {
         long before = tree.version;
         ZnodeChange change =
                 before < 0
-                        ? new ZnodeChange.Create(REGISTER, new byte[0], OPEN, CreateMode.PERSISTENT, 0)
+                        ? new ZnodeChange.Create(
+                                REGISTER, new byte[0], OPEN, CreateMode.PERSISTENT, 0)
                         : new ZnodeChange.SetData(REGISTER, new byte[0], -1);
         SessionOutcome.Open open = session();
         this.<WriteOutcome>call(
@@ -280,7 +285,8 @@ final class SimulatedSessionClient {
                     if (outcome instanceof LockOutcome.Granted(long token)) {
                         onGranted(node, token, before);
                         later.accept(
-                                random.nextLong(100 * MS), () -> startRelease(node, id, holder, token));
+                                random.nextLong(100 * MS),
+                                () -> startRelease(node, id, holder, token));
                     } else {
                         pendingHolder = outcome instanceof LockOutcome.Busy ? "" : pendingHolder;
                         busy = false;

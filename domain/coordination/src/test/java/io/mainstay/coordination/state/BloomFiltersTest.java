@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.coordination.command.CoordinationCommand;
 import io.mainstay.coordination.command.CoordinationCommand.AddToCounter;
-import io.mainstay.coordination.command.CoordinationCommand.RemoveFilter;
 import io.mainstay.coordination.command.CoordinationCommand.AddToFilter;
+import io.mainstay.coordination.command.CoordinationCommand.RemoveFilter;
 import io.mainstay.coordination.state.CoordinationMachine.BelowFloor;
 
 import org.junit.jupiter.api.Test;
@@ -31,7 +31,8 @@ class BloomFiltersTest {
         assertThat(apply(new AddToFilter("products", KEYS, hashes))).isEqualTo((long) KEYS);
         assertThat(Arrays.stream(hashes).allMatch(hash -> machine.mightContain("products", hash)))
                 .isTrue();
-        long wrong = random.longs(KEYS).filter(hash -> machine.mightContain("products", hash)).count();
+        long wrong =
+                random.longs(KEYS).filter(hash -> machine.mightContain("products", hash)).count();
         assertThat(wrong).isLessThan(KEYS / 50);
         assertThat(machine.mightContain("others", hashes[0])).isFalse();
         assertThat(apply(new RemoveFilter("products"))).isEqualTo(true);

@@ -2,14 +2,14 @@ package io.mainstay.coordination.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.coordination.api.ZnodeChange;
-import io.mainstay.coordination.api.ZnodeChangeResult;
-import io.mainstay.coordination.api.ZnodeChangeResult.Created;
-import io.mainstay.coordination.api.ZnodeChangeResult.Failed;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.CreateMode;
 import io.mainstay.coordination.api.SessionOutcome;
 import io.mainstay.coordination.api.WriteOutcome;
+import io.mainstay.coordination.api.ZnodeChange;
+import io.mainstay.coordination.api.ZnodeChangeResult;
+import io.mainstay.coordination.api.ZnodeChangeResult.Created;
+import io.mainstay.coordination.api.ZnodeChangeResult.Failed;
 import io.mainstay.coordination.command.CoordinationCommand;
 import io.mainstay.coordination.tree.Acl;
 import io.mainstay.coordination.tree.AclIdentity;
@@ -83,13 +83,21 @@ class CoordinationMachineTest {
         assertFailed(ann.create("/..", CreateMode.PERSISTENT), CoordinationError.BAD_ARGUMENTS);
         assertFailed(ann.create("/a/", CreateMode.PERSISTENT), CoordinationError.NO_NODE);
         assertFailed(ann.create("/", CreateMode.PERSISTENT), CoordinationError.NODE_EXISTS);
-        assertFailed(ann.writeOne(new ZnodeChange.Delete("/", -1)), CoordinationError.BAD_ARGUMENTS);
-        assertFailed(ann.writeOne(new ZnodeChange.Delete("/zookeeper", -1)), CoordinationError.BAD_ARGUMENTS);
+        assertFailed(
+                ann.writeOne(new ZnodeChange.Delete("/", -1)), CoordinationError.BAD_ARGUMENTS);
+        assertFailed(
+                ann.writeOne(new ZnodeChange.Delete("/zookeeper", -1)),
+                CoordinationError.BAD_ARGUMENTS);
         assertFailed(ann.writeOne(new ZnodeChange.Delete("/e/", -1)), CoordinationError.NO_NODE);
         assertFailed(ann.writeOne(new ZnodeChange.Delete("/e", 4)), CoordinationError.BAD_VERSION);
-        assertFailed(ann.writeOne(new ZnodeChange.SetData("/e", null, 4)), CoordinationError.BAD_VERSION);
-        assertFailed(ann.writeOne(new ZnodeChange.CheckVersion("/x", -1)), CoordinationError.NO_NODE);
-        assertFailed(ann.writeOne(new ZnodeChange.SetAcl("/e", List.of(), -1)), CoordinationError.INVALID_ACL);
+        assertFailed(
+                ann.writeOne(new ZnodeChange.SetData("/e", null, 4)),
+                CoordinationError.BAD_VERSION);
+        assertFailed(
+                ann.writeOne(new ZnodeChange.CheckVersion("/x", -1)), CoordinationError.NO_NODE);
+        assertFailed(
+                ann.writeOne(new ZnodeChange.SetAcl("/e", List.of(), -1)),
+                CoordinationError.INVALID_ACL);
     }
 
     @Test
@@ -124,10 +132,12 @@ class CoordinationMachineTest {
         ben.create("/p/ben", CreateMode.EPHEMERAL);
         ben.create("/p/stays", CreateMode.PERSISTENT);
         assertThat(machine.ephemerals(ben.session.session())).containsExactly("/p/ben");
-        MachineTestSession.apply(machine, 0, new CoordinationCommand.CloseSession(ben.session.session(), 1));
+        MachineTestSession.apply(
+                machine, 0, new CoordinationCommand.CloseSession(ben.session.session(), 1));
         assertThat(znodeAt("/p/ben")).isNull();
         assertThat(znodeAt("/p/stays")).isNotNull();
-        assertFailed(ben.create("/p/late", CreateMode.EPHEMERAL), CoordinationError.SESSION_EXPIRED);
+        assertFailed(
+                ben.create("/p/late", CreateMode.EPHEMERAL), CoordinationError.SESSION_EXPIRED);
         assertThat(machine.sessions()).hasSize(1);
     }
 
@@ -152,16 +162,20 @@ class CoordinationMachineTest {
     @Test
     void emptyContainersAndExpiredTtlZnodesAreSwept() {
         ann.create("/c", CreateMode.CONTAINER);
-        ann.writeOne(new ZnodeChange.Create("/t", null, MachineTestSession.OPEN, CreateMode.TTL, 500));
+        ann.writeOne(
+                new ZnodeChange.Create("/t", null, MachineTestSession.OPEN, CreateMode.TTL, 500));
         assertFailed(
-                ann.writeOne(new ZnodeChange.Create("/u", null, MachineTestSession.OPEN, CreateMode.TTL, 0)),
+                ann.writeOne(
+                        new ZnodeChange.Create(
+                                "/u", null, MachineTestSession.OPEN, CreateMode.TTL, 0)),
                 CoordinationError.BAD_ARGUMENTS);
         assertThat(machine.findExpired(1_500, true, "", 9)).isEmpty();
         ann.create("/c/x", CreateMode.PERSISTENT);
         ann.writeOne(new ZnodeChange.Delete("/c/x", -1));
         assertThat(machine.findExpired(1_501, true, "", 9)).containsExactly("/c", "/t");
         ann.create("/t/child", CreateMode.PERSISTENT);
-        MachineTestSession.apply(machine, 1_600, new CoordinationCommand.Sweep(List.of("/c", "/t", "/none")));
+        MachineTestSession.apply(
+                machine, 1_600, new CoordinationCommand.Sweep(List.of("/c", "/t", "/none")));
         assertThat(znodeAt("/c")).isNull();
         assertThat(znodeAt("/t")).isNotNull();
     }
@@ -170,12 +184,17 @@ class CoordinationMachineTest {
     void aclsAreEnforced() {
         ann.identities = List.of(new AclIdentity("digest", "ann:x"));
         Acl mine = new Acl(Acl.ALL, new AclIdentity("auth", ""));
-        ann.writeOne(new ZnodeChange.Create("/mine", new byte[0], List.of(mine), CreateMode.PERSISTENT, 0));
+        ann.writeOne(
+                new ZnodeChange.Create(
+                        "/mine", new byte[0], List.of(mine), CreateMode.PERSISTENT, 0));
         MachineTestSession ben = new MachineTestSession(machine);
         assertFailed(ben.create("/mine/a", CreateMode.PERSISTENT), CoordinationError.NO_AUTH);
-        assertFailed(ben.writeOne(new ZnodeChange.SetData("/mine", null, -1)), CoordinationError.NO_AUTH);
+        assertFailed(
+                ben.writeOne(new ZnodeChange.SetData("/mine", null, -1)),
+                CoordinationError.NO_AUTH);
         // The parent's ACL controls deletion.
-        assertThat(ben.writeOne(new ZnodeChange.Delete("/mine", -1))).isEqualTo(new ZnodeChangeResult.Deleted());
+        assertThat(ben.writeOne(new ZnodeChange.Delete("/mine", -1)))
+                .isEqualTo(new ZnodeChangeResult.Deleted());
     }
 
     @Test
@@ -187,11 +206,14 @@ class CoordinationMachineTest {
                         "/zookeeper/quota/team/zookeeper_limits",
                         CreateMode.PERSISTENT,
                         "count=-1,bytes=-1=;byteHardLimit=10;countHardLimit=3"));
-        ann.writeOne(MachineTestSession.create("/zookeeper/quota/team/zookeeper_stats", CreateMode.PERSISTENT, "x"));
+        ann.writeOne(
+                MachineTestSession.create(
+                        "/zookeeper/quota/team/zookeeper_stats", CreateMode.PERSISTENT, "x"));
         assertThat(stats()).isEqualTo("count=1,bytes=4");
         ann.create("/team/a", CreateMode.PERSISTENT);
         assertFailed(
-                ann.writeOne(MachineTestSession.create("/team/b", CreateMode.PERSISTENT, "too much")),
+                ann.writeOne(
+                        MachineTestSession.create("/team/b", CreateMode.PERSISTENT, "too much")),
                 CoordinationError.QUOTA_EXCEEDED);
         ann.writeOne(MachineTestSession.create("/team/b", CreateMode.PERSISTENT, ""));
         assertThat(stats()).isEqualTo("count=3,bytes=8");
@@ -256,7 +278,8 @@ class CoordinationMachineTest {
         FrozenState frozen = machine.frozenState();
         ann.create("/b", CreateMode.PERSISTENT);
         new MachineTestSession(machine);
-        MachineTestSession.apply(machine, 0, new CoordinationCommand.CloseSession(ann.session.session(), 1));
+        MachineTestSession.apply(
+                machine, 0, new CoordinationCommand.CloseSession(ann.session.session(), 1));
         assertThat(snapshot(frozen)).isEqualTo(then).isNotEqualTo(snapshot(machine));
     }
 

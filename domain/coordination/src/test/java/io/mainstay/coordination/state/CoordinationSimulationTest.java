@@ -1,19 +1,19 @@
 package io.mainstay.coordination.state;
 
 import io.mainstay.common.Check;
-import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.api.LockRequest;
 import io.mainstay.coordination.api.LockView;
 import io.mainstay.coordination.api.LockView.Holder;
+import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.command.CoordinationCommand;
 import io.mainstay.coordination.command.CoordinationCommandCodec;
 import io.mainstay.coordination.tree.TreeChange;
 import io.mainstay.coordination.tree.ZnodeTree;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.SimHost;
+import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.SimWorkload;
 
 import org.junit.jupiter.api.Test;
 
@@ -94,7 +94,10 @@ class CoordinationSimulationTest {
                 changes.add(RandomCoordinationCommands.change(random));
             }
             return new CoordinationCommand.Write(
-                    random.nextBoolean() ? 0 : session(random), 1, List.of(RandomCoordinationCommands.ANN), changes);
+                    random.nextBoolean() ? 0 : session(random),
+                    1,
+                    List.of(RandomCoordinationCommands.ANN),
+                    changes);
         }
     }
 

@@ -2,9 +2,9 @@ package io.mainstay.coordination.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.coordination.api.CreateMode;
 import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.api.ZnodeChangeResult;
-import io.mainstay.coordination.api.CreateMode;
 import io.mainstay.coordination.tree.TreeChange;
 import io.mainstay.coordination.tree.ZnodeTree;
 
@@ -49,7 +49,8 @@ class DeepTreeTest {
 
         client.writeOne(new ZnodeChange.SetData(leaf, new byte[1], -1));
         machine.publish(2);
-        assertThat(shown.get().changesSince(deep).stream().map(TreeChange::path)).containsExactly(leaf);
+        assertThat(shown.get().changesSince(deep).stream().map(TreeChange::path))
+                .containsExactly(leaf);
 
         ByteBuffer snapshot = ByteBuffer.allocate(1 << 20);
         machine.snapshot(snapshot::put);

@@ -26,11 +26,14 @@ class DistributedLocksTest {
     private final MachineTestSession ben = new MachineTestSession(machine);
     private final MachineTestSession cid = new MachineTestSession(machine);
 
-    private LockOutcome acquire(MachineTestSession client, String name, int permits, int totalPermits) {
+    private LockOutcome acquire(
+            MachineTestSession client, String name, int permits, int totalPermits) {
         LockRequest request =
-                new LockRequest(client.session.session(), name, "one", permits, totalPermits, "data");
+                new LockRequest(
+                        client.session.session(), name, "one", permits, totalPermits, "data");
         return (LockOutcome)
-                MachineTestSession.apply(machine, 0, new CoordinationCommand.Acquire(request, true));
+                MachineTestSession.apply(
+                        machine, 0, new CoordinationCommand.Acquire(request, true));
     }
 
     private LockOutcome release(MachineTestSession client, String name) {
@@ -147,8 +150,14 @@ class DistributedLocksTest {
 
     @Test
     void countersCount() {
-        assertThat(MachineTestSession.apply(machine, 0, new CoordinationCommand.AddToCounter("c", 3))).isEqualTo(3L);
-        assertThat(MachineTestSession.apply(machine, 0, new CoordinationCommand.AddToCounter("c", -3))).isEqualTo(0L);
+        assertThat(
+                        MachineTestSession.apply(
+                                machine, 0, new CoordinationCommand.AddToCounter("c", 3)))
+                .isEqualTo(3L);
+        assertThat(
+                        MachineTestSession.apply(
+                                machine, 0, new CoordinationCommand.AddToCounter("c", -3)))
+                .isEqualTo(0L);
         machine.publish(0);
         assertThat(machine.counters()).isEmpty();
     }

@@ -2,10 +2,10 @@ package io.mainstay.coordination.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.coordination.api.CreateMode;
 import io.mainstay.coordination.api.ImportOutcome;
 import io.mainstay.coordination.api.ImportedZnode;
+import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.coordination.command.CoordinationCommand.Import;
 import io.mainstay.coordination.tree.Znode;
 
@@ -36,7 +36,8 @@ class ImportTest {
     }
 
     private ZnodeChangeResult.Created nextOf(String parent) {
-        return (ZnodeChangeResult.Created) client.create(parent + "/", CreateMode.PERSISTENT_SEQUENTIAL);
+        return (ZnodeChangeResult.Created)
+                client.create(parent + "/", CreateMode.PERSISTENT_SEQUENTIAL);
     }
 
     @Test

@@ -1,10 +1,10 @@
 package io.mainstay.coordination.state;
 
-import io.mainstay.coordination.api.ZnodeChange;
-import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.coordination.api.CreateMode;
 import io.mainstay.coordination.api.SessionOutcome;
 import io.mainstay.coordination.api.WriteOutcome;
+import io.mainstay.coordination.api.ZnodeChange;
+import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.coordination.command.CoordinationCommand;
 import io.mainstay.coordination.command.CoordinationCommandCodec;
 import io.mainstay.coordination.tree.Acl;
@@ -49,7 +49,10 @@ final class MachineTestSession {
                         machine,
                         timeMs,
                         new CoordinationCommand.Write(
-                                session.session(), session.generation(), identities, List.of(changes)));
+                                session.session(),
+                                session.generation(),
+                                identities,
+                                List.of(changes)));
     }
 
     ZnodeChangeResult writeOne(ZnodeChange change) {

@@ -1,10 +1,10 @@
 package io.mainstay.coordination.state;
 
-import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.api.CreateMode;
 import io.mainstay.coordination.api.ImportedZnode;
 import io.mainstay.coordination.api.LockRequest;
 import io.mainstay.coordination.api.SessionView;
+import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.command.CoordinationCommand;
 import io.mainstay.coordination.tree.Acl;
 import io.mainstay.coordination.tree.AclIdentity;
@@ -86,10 +86,12 @@ final class RandomCoordinationCommands {
         }
         String at = path.toString();
         byte[] data = random.nextInt(8) == 0 ? null : new byte[random.nextInt(9)];
-        List<Acl> access = random.nextInt(3) == 0 ? List.of(new Acl(Acl.ALL, ANN)) : MachineTestSession.OPEN;
+        List<Acl> access =
+                random.nextInt(3) == 0 ? List.of(new Acl(Acl.ALL, ANN)) : MachineTestSession.OPEN;
         CreateMode mode = CreateMode.values()[random.nextInt(CreateMode.values().length)];
         return switch (random.nextInt(8)) {
-            case 0, 1, 2, 3 -> new ZnodeChange.Create(at, data, access, mode, mode.hasTtl() ? 20 : 0);
+            case 0, 1, 2, 3 ->
+                    new ZnodeChange.Create(at, data, access, mode, mode.hasTtl() ? 20 : 0);
             case 4 -> new ZnodeChange.Delete(at, -1);
             case 5 -> new ZnodeChange.SetData(at, data, random.nextInt(3) - 1);
             case 6 -> new ZnodeChange.SetAcl(at, access, -1);

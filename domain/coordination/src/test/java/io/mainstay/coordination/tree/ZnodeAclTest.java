@@ -19,7 +19,8 @@ class ZnodeAclTest {
         ZnodeAcl access = only(Acl.READ, "digest", "ann:hash");
         assertThat(access.allows(Acl.READ, List.of(ANN))).isTrue();
         assertThat(access.allows(Acl.WRITE, List.of(ANN))).isFalse();
-        assertThat(access.allows(Acl.READ, List.of(new AclIdentity("digest", "ann:other")))).isFalse();
+        assertThat(access.allows(Acl.READ, List.of(new AclIdentity("digest", "ann:other"))))
+                .isFalse();
         assertThat(access.allows(Acl.WRITE, List.of(AclIdentity.SUPER))).isTrue();
     }
 
@@ -39,7 +40,8 @@ class ZnodeAclTest {
         List<Acl> wanted = List.of(new Acl(Acl.READ, new AclIdentity("auth", "")));
         assertThat(ZnodeAclResolver.resolve(wanted, List.of(new AclIdentity("ip", "::1"), ANN)))
                 .isEqualTo(only(Acl.READ, "digest", "ann:hash"));
-        assertThat(ZnodeAclResolver.resolve(wanted, List.of(new AclIdentity("ip", "::1")))).isNull();
+        assertThat(ZnodeAclResolver.resolve(wanted, List.of(new AclIdentity("ip", "::1"))))
+                .isNull();
     }
 
     @Test

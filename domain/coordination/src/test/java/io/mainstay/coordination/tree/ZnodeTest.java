@@ -39,7 +39,9 @@ class ZnodeTest {
         assertThat(node.pzxid()).isEqualTo(7);
         assertThat(node.mtimeMs()).isEqualTo(70);
         assertThat(node.owner()).isZero();
-        Znode parent = node.withChildCreated(created("b", null), 8).withChildCreated(created("c", null), 9);
+        Znode parent =
+                node.withChildCreated(created("b", null), 8)
+                        .withChildCreated(created("c", null), 9);
         Znode changed =
                 parent.withData(new byte[2], 1, 10, 100)
                         .withAcl(ZnodeAcl.OPEN, 1)
@@ -54,7 +56,6 @@ class ZnodeTest {
         assertThat(changed.createdChildren()).isEqualTo(2);
         assertThat(changed.childVersion()).isEqualTo(3);
         assertThat(changed.dataLength()).isEqualTo(2);
-        assertThat(Znode.created("e", null, ZnodeAcl.OPEN, 4711, 7, 70).session())
-                .isEqualTo(4711);
+        assertThat(Znode.created("e", null, ZnodeAcl.OPEN, 4711, 7, 70).session()).isEqualTo(4711);
     }
 }

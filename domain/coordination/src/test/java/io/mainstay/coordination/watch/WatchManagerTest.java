@@ -2,8 +2,8 @@ package io.mainstay.coordination.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.coordination.tree.ZnodeAcl;
 import io.mainstay.coordination.tree.TreeEdit;
+import io.mainstay.coordination.tree.ZnodeAcl;
 import io.mainstay.coordination.tree.ZnodeTree;
 import io.mainstay.coordination.watch.WatchManager.ResumedWatches;
 

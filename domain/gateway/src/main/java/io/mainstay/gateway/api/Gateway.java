@@ -33,7 +33,8 @@ public interface Gateway {
     ///
     /// @param expectedRevision rejects the change unless this is still the current revision; -1
     ///     skips the check
-    CompletableFuture<GatewayOutcome> replace(RoutePlan plan, long expectedRevision, ChangeInfo change);
+    CompletableFuture<GatewayOutcome> replace(
+            RoutePlan plan, long expectedRevision, ChangeInfo change);
 
     /// Adds a route, or replaces the route with the same id.
     CompletableFuture<GatewayOutcome> put(RouteDefinition route, ChangeInfo change);

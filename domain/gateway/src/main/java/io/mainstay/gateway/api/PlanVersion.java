@@ -11,7 +11,12 @@ import io.mainstay.gateway.plan.RoutePlan;
 /// @param digest the digest of the source file, which prevents importing a file twice; empty if
 ///     there is no file
 public record PlanVersion(
-        long revision, long atMs, String author, String description, String digest, RoutePlan plan) {
+        long revision,
+        long atMs,
+        String author,
+        String description,
+        String digest,
+        RoutePlan plan) {
 
     public static final PlanVersion INITIAL = new PlanVersion(0, 0, "", "", "", RoutePlan.EMPTY);
 }

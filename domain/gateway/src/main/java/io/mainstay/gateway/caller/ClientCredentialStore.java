@@ -38,7 +38,8 @@ public final class ClientCredentialStore {
     }
 
     /// @param settings all settings of the plan
-    public static ClientCredentialStore of(SortedMap<String, String> settings) throws BadClauseException {
+    public static ClientCredentialStore of(SortedMap<String, String> settings)
+            throws BadClauseException {
         Map<String, Map<String, String>> fieldsByClient = new TreeMap<>();
         for (Map.Entry<String, String> setting : settings.entrySet()) {
             String key = setting.getKey();
@@ -53,21 +54,25 @@ public final class ClientCredentialStore {
                                 .formatted(key));
             }
             String name = key.substring(PREFIX.length(), dot).replaceAll("^\\[|]$", "");
-            fieldsByClient.computeIfAbsent(name, _ -> new TreeMap<>())
+            fieldsByClient
+                    .computeIfAbsent(name, _ -> new TreeMap<>())
                     .put(field, setting.getValue().strip());
         }
         ClientCredentialStore clients = new ClientCredentialStore();
         for (Map.Entry<String, Map<String, String>> entry : fieldsByClient.entrySet()) {
             ClientCredentials client = ClientCredentials.of(entry.getKey(), entry.getValue());
             clients.clientsByName.put(entry.getKey(), client);
-            if (!client.apiKeyDigest().isEmpty() && clients.clientsByKeyDigest.put(client.apiKeyDigest(), client) != null) {
+            if (!client.apiKeyDigest().isEmpty()
+                    && clients.clientsByKeyDigest.put(client.apiKeyDigest(), client) != null) {
                 throw new BadClauseException(
                         "client '" + entry.getKey() + "' has the same api-key as another client");
             }
             if (!client.certificate().isEmpty()
                     && clients.clientsByCertificate.put(client.certificate(), client) != null) {
                 throw new BadClauseException(
-                        "client '" + entry.getKey() + "' has the same certificate as another client");
+                        "client '"
+                                + entry.getKey()
+                                + "' has the same certificate as another client");
             }
         }
         return clients;
@@ -79,7 +84,8 @@ public final class ClientCredentialStore {
         hashed.replaceAll(
                 (key, value) ->
                         key.startsWith(PREFIX)
-                                        && isHashed(normalize(key.substring(key.lastIndexOf('.') + 1)))
+                                        && isHashed(
+                                                normalize(key.substring(key.lastIndexOf('.') + 1)))
                                 ? SecretDigests.toStoredForm(value.strip())
                                 : value);
         return hashed;
@@ -98,7 +104,8 @@ public final class ClientCredentialStore {
         ClientCredentials client = clientsByName.get(name);
         return client != null
                         && !client.passwordDigest().isEmpty()
-                        && SecretDigests.constantTimeEquals(client.passwordDigest(), SecretDigests.of(password))
+                        && SecretDigests.constantTimeEquals(
+                                client.passwordDigest(), SecretDigests.of(password))
                 ? client
                 : null;
     }

@@ -9,7 +9,11 @@ import java.util.Map;
 /// @param secret its request signing secret; empty if it has none
 /// @param certificate one of the names in its certificate; empty if it has none
 public record ClientCredentials(
-        Caller caller, String apiKeyDigest, String passwordDigest, String secret, String certificate) {
+        Caller caller,
+        String apiKeyDigest,
+        String passwordDigest,
+        String secret,
+        String certificate) {
 
     static ClientCredentials of(String name, Map<String, String> settings) {
         return new ClientCredentials(

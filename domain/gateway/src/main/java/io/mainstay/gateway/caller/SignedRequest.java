@@ -125,7 +125,8 @@ public final class SignedRequest {
         } catch (IllegalArgumentException notBase64) {
             return false;
         } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("The JDK does not provide the required algorithm " + algorithm, impossible);
+            throw new IllegalStateException(
+                    "The JDK does not provide the required algorithm " + algorithm, impossible);
         }
     }
 

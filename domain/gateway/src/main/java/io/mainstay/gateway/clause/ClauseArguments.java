@@ -31,7 +31,8 @@ public final class ClauseArguments {
 
     /// @param positionalNames the names of the positional arguments, in order
     /// @throws BadClauseException if the clause has more positional arguments than that
-    public static ClauseArguments of(Clause clause, String... positionalNames) throws BadClauseException {
+    public static ClauseArguments of(Clause clause, String... positionalNames)
+            throws BadClauseException {
         SequencedMap<String, String> arguments = new LinkedHashMap<>();
         int position = 0;
         for (Map.Entry<String, String> arg : clause.args().entrySet()) {
@@ -51,7 +52,8 @@ public final class ClauseArguments {
         return positionalNames.length == 0
                 ? clause.name() + " takes no arguments, but has " + clause.text()
                 : "%s takes the arguments %s, but '%s' has more. Commas separate arguments: for a value that contains a comma, use the long form with name and args"
-                        .formatted(clause.name(), String.join(", ", positionalNames), clause.text());
+                        .formatted(
+                                clause.name(), String.join(", ", positionalNames), clause.text());
     }
 
     /// Returns all argument values as one list, ignoring their names.
@@ -120,7 +122,8 @@ public final class ClauseArguments {
         return values;
     }
 
-    public long number(String name, long defaultValue, long min, long max) throws BadClauseException {
+    public long number(String name, long defaultValue, long min, long max)
+            throws BadClauseException {
         String value = text(name);
         if (value == null) {
             return defaultValue;
@@ -167,7 +170,9 @@ public final class ClauseArguments {
     /// Returns a duration in milliseconds. Accepts `250ms`, `5s`, `PT5S` or a plain number.
     public long durationMs(String name, long defaultValue) throws BadClauseException {
         String value = text(name);
-        return value == null ? defaultValue : QuantityParser.durationMs(clause + "'s " + name, value);
+        return value == null
+                ? defaultValue
+                : QuantityParser.durationMs(clause + "'s " + name, value);
     }
 
     /// Returns a size in bytes. Accepts `5MB`, `500KB` or a plain number.
@@ -206,7 +211,9 @@ public final class ClauseArguments {
                                 .formatted(
                                         clause,
                                         name,
-                                        readNames.isEmpty() ? "none" : String.join(", ", readNames)));
+                                        readNames.isEmpty()
+                                                ? "none"
+                                                : String.join(", ", readNames)));
             }
         }
     }

@@ -12,7 +12,8 @@ public sealed interface GatewayCommand {
     /// Replaces the whole plan.
     ///
     /// @param expectedRevision the revision that must still be current; -1 skips the check
-    record Replace(AuditInfo audit, long expectedRevision, RoutePlan plan) implements GatewayCommand {}
+    record Replace(AuditInfo audit, long expectedRevision, RoutePlan plan)
+            implements GatewayCommand {}
 
     /// Adds a route, or replaces the route with the same id and keeps its position.
     record Put(AuditInfo audit, RouteDefinition route) implements GatewayCommand {}

@@ -50,7 +50,8 @@ public final class GatewayCommandCodec {
                 PlanCodec.write(out, put.route());
             }
             case Remove remove -> writeAudit(out.number(3), remove.audit()).text(remove.id());
-            case Restore restore -> writeAudit(out.number(4), restore.audit()).number(restore.revision());
+            case Restore restore ->
+                    writeAudit(out.number(4), restore.audit()).number(restore.revision());
         }
         return out.finish();
     }
@@ -115,7 +116,8 @@ public final class GatewayCommandCodec {
                     plan = Arrays.copyOf(plan, plan.length * 2);
                 }
                 int inflated = inflater.inflate(plan, length, plan.length - length);
-                Check.that(inflated > 0 || inflater.finished(), "Compressed route plan is truncated");
+                Check.that(
+                        inflated > 0 || inflater.finished(), "Compressed route plan is truncated");
                 length += inflated;
             }
             return Arrays.copyOf(plan, length);

@@ -38,7 +38,8 @@ final class ApplicationKeyValidator {
             }
         }
         if (root.child("security.basic.enabled").flag(false)) {
-            diagnostics.unsupported(root.child("security.basic.enabled"), "use RequireClient=basic");
+            diagnostics.unsupported(
+                    root.child("security.basic.enabled"), "use RequireClient=basic");
         }
         for (PropertyNode top : root.children()) {
             String name = PropertyNode.uniform(top.name());
@@ -55,7 +56,8 @@ final class ApplicationKeyValidator {
             PropertyNode filters = root.child(parent + "default-filters");
             if (!filters.values().isEmpty()) {
                 diagnostics.unsupported(
-                        filters, "default-filters must be at the same level as routes; check its indentation");
+                        filters,
+                        "default-filters must be at the same level as routes; check its indentation");
             }
         }
     }
@@ -129,7 +131,8 @@ final class ApplicationKeyValidator {
             // The address of a config server is often a placeholder, which needs no value here.
             if (element.unresolved().startsWith("optional:")
                     && !REQUIRED.matcher(element.unresolved()).find()) {
-                diagnostics.note(element.line(), element.key() + " is ignored: only this file is read");
+                diagnostics.note(
+                        element.line(), element.key() + " is ignored: only this file is read");
             } else {
                 diagnostics.unsupported(
                         element,

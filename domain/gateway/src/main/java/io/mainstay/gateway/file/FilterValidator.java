@@ -39,7 +39,8 @@ final class FilterValidator {
     }
 
     static void check(RoutePlan plan, FileDiagnostics diagnostics) {
-        FilterValidator validator = new FilterValidator(new PlanSettings(plan.settings()), diagnostics);
+        FilterValidator validator =
+                new FilterValidator(new PlanSettings(plan.settings()), diagnostics);
         plan.defaultFilters().forEach(validator::checkFilter);
         for (RouteDefinition route : plan.routes()) {
             route.predicates().forEach(validator::checkBeans);
@@ -99,12 +100,14 @@ final class FilterValidator {
 
     /// Rejects a filter that needs the caller before the route's first authenticating filter.
     private void checkOrder(RouteDefinition route, List<Clause> filters) {
-        Clause guard = filters.stream().filter(FilterFactory::authenticates).findFirst().orElse(null);
+        Clause guard =
+                filters.stream().filter(FilterFactory::authenticates).findFirst().orElse(null);
         if (guard == null || RouterBuilder.needsToken(settings, route)) {
             return;
         }
         for (Clause early : filters.subList(0, filters.indexOf(guard))) {
-            int line = diagnostics.line(early) > 0 ? diagnostics.line(early) : diagnostics.line(guard);
+            int line =
+                    diagnostics.line(early) > 0 ? diagnostics.line(early) : diagnostics.line(guard);
             if (line > 0 && needsCaller(early)) {
                 diagnostics.problem(
                         line,

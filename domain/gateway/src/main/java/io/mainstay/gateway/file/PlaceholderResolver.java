@@ -45,7 +45,10 @@ final class PlaceholderResolver {
                 if (entry.key().indexOf('[') < 0) {
                     relaxed.put(PropertyNode.uniform(entry.key()), entry.value());
                 }
-                NAMED_GROUP.matcher(entry.value()).results().forEach(g -> namedGroups.add(g.group(1)));
+                NAMED_GROUP
+                        .matcher(entry.value())
+                        .results()
+                        .forEach(g -> namedGroups.add(g.group(1)));
             }
         }
     }
@@ -85,7 +88,8 @@ final class PlaceholderResolver {
         }
     }
 
-    private String resolve(String text, int depth, Set<String> preserved) throws BadClauseException {
+    private String resolve(String text, int depth, Set<String> preserved)
+            throws BadClauseException {
         if (depth > 0) {
             charge(text);
         }

@@ -25,7 +25,10 @@ final class PlanMerger {
 
     /// @param generatedIds the route ids in `added` that were generated because the file has none
     static RoutePlan merge(
-            RoutePlan current, RoutePlan added, Set<String> generatedIds, FileDiagnostics diagnostics) {
+            RoutePlan current,
+            RoutePlan added,
+            Set<String> generatedIds,
+            FileDiagnostics diagnostics) {
         Map<String, RouteDefinition> routes = new LinkedHashMap<>();
         current.routes().forEach(route -> routes.put(route.id(), route));
         for (RouteDefinition route : added.routes()) {

@@ -28,7 +28,9 @@ final class ProfileSelector {
     private ProfileSelector() {}
 
     static Selection select(
-            List<List<PropertyEntry>> documents, Map<String, String> variables, FileDiagnostics diagnostics) {
+            List<List<PropertyEntry>> documents,
+            Map<String, String> variables,
+            FileDiagnostics diagnostics) {
         PlaceholderResolver variablesOnly = new PlaceholderResolver(variables, List.of());
         List<PropertyNode> roots = new ArrayList<>();
         List<List<PropertyEntry>> common = new ArrayList<>();
@@ -40,7 +42,8 @@ final class ProfileSelector {
             }
         }
         // If no document has a condition, a profile name that cannot be resolved here is harmless.
-        FileDiagnostics profileDiagnostics = common.size() == documents.size() ? new FileDiagnostics() : diagnostics;
+        FileDiagnostics profileDiagnostics =
+                common.size() == documents.size() ? new FileDiagnostics() : diagnostics;
         PlaceholderResolver placeholders = new PlaceholderResolver(variables, common);
         PropertyNode base = PropertyNode.root(common, placeholders, profileDiagnostics);
         Set<String> active = active(base.child("spring.profiles"), placeholders);
@@ -90,7 +93,8 @@ final class ProfileSelector {
     private static boolean isActive(
             PropertyNode root, Set<String> active, String platform, FileDiagnostics diagnostics) {
         String requiredPlatform = platform(root).text("");
-        if (!requiredPlatform.isEmpty() && !requiredPlatform.equalsIgnoreCase(platform.isEmpty() ? "none" : platform)) {
+        if (!requiredPlatform.isEmpty()
+                && !requiredPlatform.equalsIgnoreCase(platform.isEmpty() ? "none" : platform)) {
             diagnostics.note(
                     platform(root).line(),
                     "the document for platform '%s' is skipped; --set spring.main.cloud-platform=%s selects it"
@@ -117,7 +121,9 @@ final class ProfileSelector {
             } catch (IllegalArgumentException malformed) {
                 diagnostics.problem(
                         condition.line(),
-                        condition.key() + " is not a valid profile expression: " + malformed.getMessage());
+                        condition.key()
+                                + " is not a valid profile expression: "
+                                + malformed.getMessage());
             }
         }
         if (!matches) {
@@ -131,7 +137,10 @@ final class ProfileSelector {
 
     /// Spring compares profiles exactly, so `Live` for `live` would silently select other routes.
     private static void checkLetterCase(
-            String expression, Set<String> active, PropertyNode condition, FileDiagnostics diagnostics) {
+            String expression,
+            Set<String> active,
+            PropertyNode condition,
+            FileDiagnostics diagnostics) {
         for (String name : expression.split("[\\s&|!()]+", -1)) {
             if (!active.contains(name) && active.stream().anyMatch(name::equalsIgnoreCase)) {
                 diagnostics.problem(

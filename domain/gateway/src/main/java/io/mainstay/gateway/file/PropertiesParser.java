@@ -61,7 +61,8 @@ final class PropertiesParser {
     }
 
     /// Expands Spring's `key[]=a,b` to `key[0]` and `key[1]`.
-    private static void add(PropertyEntry entry, List<PropertyEntry> entries) throws RouteFileException {
+    private static void add(PropertyEntry entry, List<PropertyEntry> entries)
+            throws RouteFileException {
         String key = entry.key();
         PropertyEntry.checkKey(key, entry.line());
         if (!key.endsWith("[]")) {

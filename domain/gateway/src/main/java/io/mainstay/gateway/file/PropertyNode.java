@@ -45,7 +45,11 @@ final class PropertyNode {
 
     private @Nullable Map<String, PropertyNode> byName;
 
-    private PropertyNode(String name, boolean bracketed, PlaceholderResolver placeholders, FileDiagnostics diagnostics) {
+    private PropertyNode(
+            String name,
+            boolean bracketed,
+            PlaceholderResolver placeholders,
+            FileDiagnostics diagnostics) {
         this.name = name;
         this.bracketed = bracketed;
         this.placeholders = placeholders;
@@ -53,7 +57,10 @@ final class PropertyNode {
     }
 
     /// @param documents in file order
-    static PropertyNode root(List<List<PropertyEntry>> documents, PlaceholderResolver placeholders, FileDiagnostics diagnostics) {
+    static PropertyNode root(
+            List<List<PropertyEntry>> documents,
+            PlaceholderResolver placeholders,
+            FileDiagnostics diagnostics) {
         PropertyNode root = new PropertyNode("", false, placeholders, diagnostics);
         for (int document = documents.size() - 1; document >= 0; document--) {
             // A repeated key keeps its first position and its last value.
@@ -107,7 +114,10 @@ final class PropertyNode {
         PropertyNode node = this;
         for (String element : path.split("\\.", -1)) {
             PropertyNode next = node.byName().get(uniform(element));
-            node = next != null ? next : new PropertyNode(element, false, placeholders, diagnostics);
+            node =
+                    next != null
+                            ? next
+                            : new PropertyNode(element, false, placeholders, diagnostics);
         }
         return node;
     }

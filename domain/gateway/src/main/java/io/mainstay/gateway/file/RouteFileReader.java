@@ -92,9 +92,12 @@ public final class RouteFileReader {
     }
 
     private static ReadResult read(
-            List<List<PropertyEntry>> documents, Map<String, String> variables, @Nullable RoutePlan base) {
+            List<List<PropertyEntry>> documents,
+            Map<String, String> variables,
+            @Nullable RoutePlan base) {
         FileDiagnostics diagnostics = new FileDiagnostics();
-        ProfileSelector.Selection active = ProfileSelector.select(documents, variables, diagnostics);
+        ProfileSelector.Selection active =
+                ProfileSelector.select(documents, variables, diagnostics);
         PlaceholderResolver placeholders = new PlaceholderResolver(variables, active.documents());
         PropertyNode root = PropertyNode.root(active.documents(), placeholders, diagnostics);
         SortedMap<String, String> settings = SpringSettingsBinder.bind(root, diagnostics);
@@ -147,7 +150,8 @@ public final class RouteFileReader {
     }
 
     /// Spring allows several routes to share an id; here ids are unique.
-    private static void renameDuplicates(List<RouteDefinition> routes, FileDiagnostics diagnostics) {
+    private static void renameDuplicates(
+            List<RouteDefinition> routes, FileDiagnostics diagnostics) {
         Set<String> usedIds = new HashSet<>();
         routes.forEach(route -> usedIds.add(route.id()));
         Map<String, Integer> uses = new HashMap<>();
@@ -184,7 +188,8 @@ public final class RouteFileReader {
                 String retryWarning = WorstCaseLatency.truncatedRetriesWarning(route);
                 if (!retryWarning.isEmpty() && diagnostics.line(route.definition()) > 0) {
                     diagnostics.note(
-                            diagnostics.line(route.definition()), "route '" + route.id() + "': " + retryWarning);
+                            diagnostics.line(route.definition()),
+                            "route '" + route.id() + "': " + retryWarning);
                 }
             }
         }

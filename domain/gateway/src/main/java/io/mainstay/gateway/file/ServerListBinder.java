@@ -73,7 +73,8 @@ final class ServerListBinder {
         for (String server : listed.texts()) {
             String scheme =
                     server.contains("://") ? "" : server.endsWith(":443") ? "https://" : "http://";
-            servers.add(SpringRouteBinder.withoutUserInfo(scheme + server, listed.line(), diagnostics));
+            servers.add(
+                    SpringRouteBinder.withoutUserInfo(scheme + server, listed.line(), diagnostics));
         }
         for (PropertyNode instance : simple.child(service).elements()) {
             String uri = instance.child("uri").text("");
@@ -121,7 +122,8 @@ final class ServerListBinder {
     void rejectWithLocator() {
         if (!simple.values().isEmpty()) {
             diagnostics.unsupported(
-                    simple, "the discovery locator only uses the registry; write a route for each service");
+                    simple,
+                    "the discovery locator only uses the registry; write a route for each service");
         }
     }
 }

@@ -58,7 +58,8 @@ final class SpringRouteBinder {
         PropertyNode prefixed = underOnePrefix("routes");
         if (bare && prefixed.exists()) {
             diagnostics.problem(
-                    prefixed.line(), "the file also has a top-level list of routes: keep only one list");
+                    prefixed.line(),
+                    "the file also has a top-level list of routes: keep only one list");
         }
         PropertyNode list = bare ? root : prefixed;
         List<@Nullable RouteDefinition> routes = new ArrayList<>();
@@ -195,7 +196,8 @@ final class SpringRouteBinder {
         metadata.leaves()
                 .forEach(
                         (key, leaf) -> {
-                            if (leaf.hasValue() && FLAG.matcher(PropertyNode.uniform(key)).matches()) {
+                            if (leaf.hasValue()
+                                    && FLAG.matcher(PropertyNode.uniform(key)).matches()) {
                                 values.put(key, String.valueOf(leaf.flag(false)));
                             }
                         });
@@ -340,7 +342,8 @@ final class SpringRouteBinder {
         for (PropertyNode child : clause.children()) {
             if (!PropertyNode.uniform(child.name()).matches("name|args")) {
                 diagnostics.problem(
-                        child.line(), "'" + child.name() + "' is not a known key here, allowed: name, args");
+                        child.line(),
+                        "'" + child.name() + "' is not a known key here, allowed: name, args");
             }
         }
         return diagnostics.recordLine(clause.line(), new Clause(name, map(clause.child("args"))));

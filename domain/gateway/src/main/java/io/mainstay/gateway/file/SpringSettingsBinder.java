@@ -156,7 +156,8 @@ final class SpringSettingsBinder {
             put(name.equals(LOCATOR) ? LOCATOR : key, String.valueOf(leaf.flag(false)), leaf);
         } else if (IMPLEMENTED.matcher(name).matches()) {
             if (key.endsWith("]") && !name.startsWith("filter.secureheaders.")) {
-                diagnostics.problem(leaf.line(), leaf.key() + ": this setting takes a single value");
+                diagnostics.problem(
+                        leaf.line(), leaf.key() + ": this setting takes a single value");
             }
             put(key, leaf);
         } else if (HARMLESS.matcher(name).matches()) {

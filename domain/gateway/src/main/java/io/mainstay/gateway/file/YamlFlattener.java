@@ -128,9 +128,11 @@ final class YamlFlattener {
             String name = text(key);
             Node value = mapping.pairs().get(i + 1);
             if (name.equals("<<")) {
-                for (Node mergeSource : value instanceof Sequence s ? s.elements() : List.of(value)) {
+                for (Node mergeSource :
+                        value instanceof Sequence s ? s.elements() : List.of(value)) {
                     if (!(mergeSource instanceof Mapping merged)) {
-                        throw new RouteFileException(key.line(), "the merge key << accepts only mappings");
+                        throw new RouteFileException(
+                                key.line(), "the merge key << accepts only mappings");
                     }
                     count(merged, depth, 0);
                     members(merged, depth + 1).forEach(members::putIfAbsent);

@@ -89,7 +89,10 @@ final class ZuulRouteBinder {
             boolean off = name.equals("ratelimit") && !child.child("enabled").flag(false);
             if (off || isDisabledFilter(child) || HARMLESS.matcher(name).matches()) {
                 child.values().stream()
-                        .filter(leaf -> !PropertyNode.uniform(leaf.name()).endsWith("timeoutmillis"))
+                        .filter(
+                                leaf ->
+                                        !PropertyNode.uniform(leaf.name())
+                                                .endsWith("timeoutmillis"))
                         .forEach(diagnostics::ignored);
             } else if (!IMPLEMENTED.matcher(name).matches() && !child.values().isEmpty()) {
                 diagnostics.unsupported(
@@ -139,7 +142,9 @@ final class ZuulRouteBinder {
                                 "zuul-ignored-patterns",
                                 "no://op",
                                 Integer.MIN_VALUE,
-                                List.of(diagnostics.recordLine(ignored.line(), clause("Path", patterns))),
+                                List.of(
+                                        diagnostics.recordLine(
+                                                ignored.line(), clause("Path", patterns))),
                                 List.of(Clause.of("Respond=404")),
                                 new TreeMap<>(Map.of(AntPathPredicate.SYNTAX, "ant")))));
     }
@@ -148,7 +153,8 @@ final class ZuulRouteBinder {
         int line = route.line();
         String name = route.name();
         for (PropertyNode child : route.children()) {
-            if (route.hasValue() || !ROUTE_KEYS.matcher(PropertyNode.uniform(child.name())).matches()) {
+            if (route.hasValue()
+                    || !ROUTE_KEYS.matcher(PropertyNode.uniform(child.name())).matches()) {
                 diagnostics.unsupported(
                         child,
                         "a Zuul route is either just a path, or has the keys path, service-id, url, strip-prefix, retryable, sensitive-headers");
@@ -163,9 +169,11 @@ final class ZuulRouteBinder {
         String service =
                 route.child("service-id").text(shortForm.length > 1 ? shortForm[1].strip() : name);
         String location =
-                SpringRouteBinder.withoutUserInfo(route.child("url").text(service), line, diagnostics);
+                SpringRouteBinder.withoutUserInfo(
+                        route.child("url").text(service), line, diagnostics);
         List<Clause> filters = new ArrayList<>();
-        addStripFilter(route.child("strip-prefix").flag(true) ? routeSegments(path, line) : 0, filters);
+        addStripFilter(
+                route.child("strip-prefix").flag(true) ? routeSegments(path, line) : 0, filters);
         String uri;
         String base = "";
         TreeMap<String, String> metadata = new TreeMap<>();
@@ -198,8 +206,10 @@ final class ZuulRouteBinder {
             metadata.put(ServiceLocator.AFTER_DISCOVERY, "true");
         }
         filters.forEach(filter -> diagnostics.recordLine(line, filter));
-        List<Clause> predicates = List.of(diagnostics.recordLine(line, clause("Path", List.of(prefix + path))));
-        RouteDefinition definition = new RouteDefinition(name, uri, 0, predicates, filters, metadata);
+        List<Clause> predicates =
+                List.of(diagnostics.recordLine(line, clause("Path", List.of(prefix + path))));
+        RouteDefinition definition =
+                new RouteDefinition(name, uri, 0, predicates, filters, metadata);
         RouteDefinition replaced = byPath.put(path, diagnostics.recordLine(line, definition));
         diagnostics.note(
                 line,
@@ -311,8 +321,10 @@ final class ZuulRouteBinder {
         addHeaderFilters(sensitiveHeaders(), filters);
         addRetryFilter(zuul.child("retryable"), "", filters);
         settings.put(
-                keyPrefix + "filters", String.join("\n", filters.stream().map(Clause::text).toList()));
-        discoveryMetadata("").forEach((key, value) -> settings.put(keyPrefix + "metadata." + key, value));
+                keyPrefix + "filters",
+                String.join("\n", filters.stream().map(Clause::text).toList()));
+        discoveryMetadata("")
+                .forEach((key, value) -> settings.put(keyPrefix + "metadata." + key, value));
         for (String service : servers.ribbonClients()) {
             String own = keyPrefix + "services." + service.toLowerCase(Locale.ROOT) + ".";
             discoveryMetadata(service).forEach((key, value) -> settings.put(own + key, value));

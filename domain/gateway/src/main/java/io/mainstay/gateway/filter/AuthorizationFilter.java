@@ -1,8 +1,8 @@
 package io.mainstay.gateway.filter;
 
 import io.mainstay.gateway.caller.Caller;
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.plan.Clause;
 
 import org.jspecify.annotations.Nullable;
@@ -50,6 +50,10 @@ record AuthorizationFilter(Predicate<Caller> isAllowed, String requirement) impl
         if (isAllowed.test(context.caller())) {
             return null;
         }
-        return DirectResponse.error(403, "caller-forbidden", "Access denied: this route requires " + requirement, context.routeId());
+        return DirectResponse.error(
+                403,
+                "caller-forbidden",
+                "Access denied: this route requires " + requirement,
+                context.routeId());
     }
 }

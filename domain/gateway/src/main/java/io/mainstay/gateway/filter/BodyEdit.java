@@ -1,7 +1,7 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.plan.Clause;
 
@@ -44,7 +44,8 @@ sealed interface BodyEdit {
         }
         boolean isSet = clause.name().startsWith("Set");
         ClauseArguments args =
-                ClauseArguments.of(clause, isSet ? new String[] {"name", "value"} : new String[] {"name"});
+                ClauseArguments.of(
+                        clause, isSet ? new String[] {"name", "value"} : new String[] {"name"});
         List<String> path = List.of(args.required("name").split("\\."));
         VariableTemplate value = isSet ? VariableTemplate.of(args.required("value")) : null;
         args.rejectUnknown();
@@ -53,7 +54,8 @@ sealed interface BodyEdit {
 
     /// Returns whether a body is compressed and therefore cannot be edited.
     static boolean isEncoded(HeaderFields headers) {
-        return !headers.listValues("content-encoding").stream().allMatch("identity"::equalsIgnoreCase);
+        return !headers.listValues("content-encoding").stream()
+                .allMatch("identity"::equalsIgnoreCase);
     }
 
     private static String mediaType(HeaderFields headers) {

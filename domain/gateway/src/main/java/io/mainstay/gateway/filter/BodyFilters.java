@@ -19,7 +19,9 @@ final class BodyFilters {
 
     static RouteFilter of(Clause clause) throws BadClauseException {
         BodyEdit edit = BodyEdit.of(clause);
-        return clause.name().contains("Request") ? new RequestEditFilter(edit) : new ResponseEditFilter(edit);
+        return clause.name().contains("Request")
+                ? new RequestEditFilter(edit)
+                : new ResponseEditFilter(edit);
     }
 
     private record RequestEditFilter(BodyEdit edit) implements RouteFilter {
@@ -37,7 +39,8 @@ final class BodyFilters {
                         "This route edits request bodies: send the body without Content-Encoding",
                         context.routeId());
             }
-            CompletableFuture<byte @Nullable []> body = context.body().bytes(MAX_REQUEST_BODY_BYTES);
+            CompletableFuture<byte @Nullable []> body =
+                    context.body().bytes(MAX_REQUEST_BODY_BYTES);
             if (!body.isDone()) {
                 context.await(body);
                 return null;
@@ -47,12 +50,15 @@ final class BodyFilters {
                 return DirectResponse.error(
                         413,
                         "body-too-large",
-                        "Request body too large: this route edits bodies of up to " + MAX_REQUEST_BODY_BYTES + " bytes",
+                        "Request body too large: this route edits bodies of up to "
+                                + MAX_REQUEST_BODY_BYTES
+                                + " bytes",
                         context.routeId());
             }
             byte[] edited = edit.apply(context, bytes);
             if (edited == null) {
-                return DirectResponse.error(400, "bad-body", "The request body is not valid JSON", context.routeId());
+                return DirectResponse.error(
+                        400, "bad-body", "The request body is not valid JSON", context.routeId());
             }
             context.body().replace(edited);
             return null;

@@ -1,7 +1,7 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.plan.Clause;
 
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,8 @@ import java.util.concurrent.CompletableFuture;
 /// others.
 ///
 /// @param name routes with the same name share the permits
-public record BulkheadFilter(String name, int maxConcurrent, int maxWaiting, long waitMs) implements RouteFilter {
+public record BulkheadFilter(String name, int maxConcurrent, int maxWaiting, long waitMs)
+        implements RouteFilter {
 
     static BulkheadFilter of(Clause clause, String routeId) throws BadClauseException {
         ClauseArguments args = ClauseArguments.of(clause, "most", "queue", "wait", "name");
@@ -24,7 +25,10 @@ public record BulkheadFilter(String name, int maxConcurrent, int maxWaiting, lon
         String name = args.text("name");
         args.rejectUnknown();
         return new BulkheadFilter(
-                name == null ? "route " + routeId : "name " + name, maxConcurrent, maxWaiting, wait);
+                name == null ? "route " + routeId : "name " + name,
+                maxConcurrent,
+                maxWaiting,
+                wait);
     }
 
     @Override
@@ -33,7 +37,8 @@ public record BulkheadFilter(String name, int maxConcurrent, int maxWaiting, lon
         @SuppressWarnings("unchecked") // only this filter stores state under this key
         CompletableFuture<Boolean> permit = (CompletableFuture<Boolean>) context.state(this);
         if (permit == null) {
-            CompletableFuture<Boolean> acquisition = bulkheads.acquire(name, maxConcurrent, maxWaiting, waitMs);
+            CompletableFuture<Boolean> acquisition =
+                    bulkheads.acquire(name, maxConcurrent, maxWaiting, waitMs);
             permit = acquisition;
             context.setState(this, acquisition);
             context.onEnd(

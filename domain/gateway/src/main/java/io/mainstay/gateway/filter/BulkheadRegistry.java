@@ -25,7 +25,8 @@ public final class BulkheadRegistry {
     /// @param waitMs the maximum time to wait
     /// @return whether a permit was granted, which the holder must return with [#release].
     ///     Completing the future with `false` cancels the wait
-    CompletableFuture<Boolean> acquire(String name, int maxConcurrent, int maxWaiting, long waitMs) {
+    CompletableFuture<Boolean> acquire(
+            String name, int maxConcurrent, int maxWaiting, long waitMs) {
         Bulkhead bulkhead = bulkheads.computeIfAbsent(name, _ -> new Bulkhead());
         CompletableFuture<Boolean> permit = new CompletableFuture<>();
         synchronized (bulkhead) {

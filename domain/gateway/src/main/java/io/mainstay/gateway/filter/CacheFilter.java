@@ -1,11 +1,11 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.QuantityParser;
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.http.GatewayResponse;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.plan.Clause;
 
 import java.util.List;
@@ -29,10 +29,13 @@ public record CacheFilter(long ttlMs, long staleMs, long maxBytes) implements Ro
         ClauseArguments args = ClauseArguments.of(clause, "timeToLive", "size", "staleIfError");
         String size = settings.text(SETTINGS + "size");
         long bytes =
-                args.bytes("size", size == null ? DEFAULT_MAX_BYTES : QuantityParser.bytes("size", size));
+                args.bytes(
+                        "size",
+                        size == null ? DEFAULT_MAX_BYTES : QuantityParser.bytes("size", size));
         long ttl =
                 args.durationMs(
-                        "timeToLive", settings.durationMs(SETTINGS + "time-to-live", DEFAULT_TTL_MS));
+                        "timeToLive",
+                        settings.durationMs(SETTINGS + "time-to-live", DEFAULT_TTL_MS));
         long stale = args.durationMs("staleIfError", 0);
         args.rejectUnknown();
         if (ttl <= 0 || bytes <= 0) {
@@ -77,7 +80,10 @@ public record CacheFilter(long ttlMs, long staleMs, long maxBytes) implements Ro
         long seconds = Math.max(0, (ttlMs - ageMs) / 1_000);
         List<String> directives =
                 response.fields().listValues("cache-control").stream()
-                        .filter(directive -> !directive.matches("(?i)max-age=.*|must-revalidate|no-cache"))
+                        .filter(
+                                directive ->
+                                        !directive.matches(
+                                                "(?i)max-age=.*|must-revalidate|no-cache"))
                         .toList();
         String others = directives.isEmpty() ? "" : String.join(", ", directives) + ", ";
         response.fields().set("Cache-Control", others + "max-age=" + seconds);

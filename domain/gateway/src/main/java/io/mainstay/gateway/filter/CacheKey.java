@@ -1,7 +1,7 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.http.HeaderFields;
 
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -56,7 +56,10 @@ public final class CacheKey {
         vary.forEach(name -> names.add(name.toLowerCase(Locale.ROOT)));
         StringBuilder key = new StringBuilder(address).append('\n').append(callers);
         for (String name : names) {
-            key.append('\n').append(name).append(originalHeaders.all(name)).append(filteredHeaders.all(name));
+            key.append('\n')
+                    .append(name)
+                    .append(originalHeaders.all(name))
+                    .append(filteredHeaders.all(name));
         }
         return key.toString();
     }

@@ -1,7 +1,7 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.http.HttpStatuses;
 import io.mainstay.gateway.plan.Clause;
 
@@ -52,7 +52,8 @@ public record CircuitBreakerFilter(
         for (String status : args.texts("statusCodes")) {
             int code = HttpStatuses.parse(status).orElse(0);
             if (code == 0) {
-                throw args.invalid("statusCodes", status, "status codes, or names such as BAD_GATEWAY");
+                throw args.invalid(
+                        "statusCodes", status, "status codes, or names such as BAD_GATEWAY");
             }
             statuses.add(code);
         }
@@ -61,7 +62,9 @@ public record CircuitBreakerFilter(
         int window = (int) number(settings, SETTINGS, name, "sliding-window-size", 100, 1, 10_000);
         return new CircuitBreakerFilter(
                 name,
-                fallback == null ? null : VariableTemplate.of(fallback.substring("forward:".length())),
+                fallback == null
+                        ? null
+                        : VariableTemplate.of(fallback.substring("forward:".length())),
                 Set.copyOf(statuses),
                 window,
                 Math.min(

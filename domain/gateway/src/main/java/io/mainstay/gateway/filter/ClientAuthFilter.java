@@ -1,10 +1,10 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.caller.ClientCredentials;
 import io.mainstay.gateway.caller.ClientCredentialStore;
+import io.mainstay.gateway.caller.ClientCredentials;
 import io.mainstay.gateway.caller.SignedRequest;
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.plan.Clause;
 
@@ -23,7 +23,8 @@ import java.util.concurrent.CompletableFuture;
 ///     enough
 /// @param header the header that carries the API key
 /// @param query the query parameter that may carry the API key; empty for none
-record ClientAuthFilter(ClientCredentialStore clients, List<String> methods, String header, String query)
+record ClientAuthFilter(
+        ClientCredentialStore clients, List<String> methods, String header, String query)
         implements RouteFilter {
 
     private static final List<String> METHODS = List.of("key", "basic", "signature", "certificate");
@@ -39,7 +40,8 @@ record ClientAuthFilter(ClientCredentialStore clients, List<String> methods, Str
                 throw args.invalid("ways", method, String.join(", ", METHODS));
             }
         }
-        String header = args.text("header") == null ? "X-API-Key" : args.requiredHeaderName("header");
+        String header =
+                args.text("header") == null ? "X-API-Key" : args.requiredHeaderName("header");
         String query = args.text("query", "");
         args.rejectUnknown();
         ClientCredentialStore clients = settings.clients();
@@ -47,7 +49,8 @@ record ClientAuthFilter(ClientCredentialStore clients, List<String> methods, Str
             throw new BadClauseException(
                     "RequireClient would reject every request, because no clients are configured: define them next to the routes, for example clients.ann.api-key");
         }
-        return new ClientAuthFilter(clients, methods.isEmpty() ? METHODS : List.copyOf(methods), header, query);
+        return new ClientAuthFilter(
+                clients, methods.isEmpty() ? METHODS : List.copyOf(methods), header, query);
     }
 
     @Override
@@ -65,7 +68,10 @@ record ClientAuthFilter(ClientCredentialStore clients, List<String> methods, Str
         if (methods.contains("basic")
                 && authorization != null
                 && authorization.regionMatches(true, 0, "Basic ", 0, 6)) {
-            return acceptOrReject(context, byPassword(authorization.substring(6)), "Invalid user name or password");
+            return acceptOrReject(
+                    context,
+                    byPassword(authorization.substring(6)),
+                    "Invalid user name or password");
         }
         if (methods.contains("certificate") && request.certificate() != null) {
             return acceptOrReject(
@@ -74,7 +80,9 @@ record ClientAuthFilter(ClientCredentialStore clients, List<String> methods, Str
                     "No client matches the names in the certificate");
         }
         return reject(
-                context, "client-missing", "This route requires credentials: " + String.join(", ", methods));
+                context,
+                "client-missing",
+                "This route requires credentials: " + String.join(", ", methods));
     }
 
     private @Nullable String apiKey(GatewayRequest request) {
@@ -99,10 +107,14 @@ record ClientAuthFilter(ClientCredentialStore clients, List<String> methods, Str
         }
     }
 
-    private @Nullable DirectResponse authenticateSignature(FilterContext context, SignedRequest signed) {
+    private @Nullable DirectResponse authenticateSignature(
+            FilterContext context, SignedRequest signed) {
         ClientCredentials signer = clients.signer(signed.signer());
         if (signer == null) {
-            return reject(context, "client-bad", "The signature's keyId does not name a client with a signing secret");
+            return reject(
+                    context,
+                    "client-bad",
+                    "The signature's keyId does not name a client with a signing secret");
         }
         boolean hasBody = context.body().isExpected();
         String error = signed.validate(signer.secret(), hasBody);
@@ -120,17 +132,21 @@ record ClientAuthFilter(ClientCredentialStore clients, List<String> methods, Str
                 return DirectResponse.error(
                         413,
                         "body-too-large",
-                        "Request body too large: a signed body may have at most " + MAX_SIGNED_BODY_BYTES + " bytes",
+                        "Request body too large: a signed body may have at most "
+                                + MAX_SIGNED_BODY_BYTES
+                                + " bytes",
                         context.routeId());
             }
             if (!signed.matchesBodyDigest(bytes)) {
-                return reject(context, "client-bad", "The Digest header does not match the request body");
+                return reject(
+                        context, "client-bad", "The Digest header does not match the request body");
             }
         }
         return acceptOrReject(context, signer, "");
     }
 
-    private @Nullable DirectResponse acceptOrReject(FilterContext context, @Nullable ClientCredentials client, String errorMessage) {
+    private @Nullable DirectResponse acceptOrReject(
+            FilterContext context, @Nullable ClientCredentials client, String errorMessage) {
         if (client == null) {
             return reject(context, "client-bad", errorMessage);
         }

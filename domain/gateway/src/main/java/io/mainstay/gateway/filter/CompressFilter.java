@@ -1,10 +1,10 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
-import io.mainstay.gateway.http.HeaderFields;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.http.GatewayResponse;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.plan.Clause;
 
 import java.util.List;
@@ -43,7 +43,9 @@ public record CompressFilter(long minBytes, List<String> types) implements Route
             return false;
         }
         String mediaType = type.toLowerCase(Locale.ROOT).replaceAll("\\s*;.*", "");
-        return types.isEmpty() ? mediaType.matches(TEXT_TYPES) : types.stream().anyMatch(mediaType::startsWith);
+        return types.isEmpty()
+                ? mediaType.matches(TEXT_TYPES)
+                : types.stream().anyMatch(mediaType::startsWith);
     }
 
     public static boolean acceptsGzip(GatewayRequest request) {

@@ -1,8 +1,8 @@
 package io.mainstay.gateway.filter;
 
 import io.mainstay.gateway.caller.Caller;
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.http.HeaderFields;
 
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +37,11 @@ public final class FilterContext {
     private @Nullable RouteFilter firstLimiter;
     private @Nullable Map<String, Integer> counters;
 
-    public FilterContext(GatewayRequest request, String routeId, FilterServices services, RequestBodyAccess body) {
+    public FilterContext(
+            GatewayRequest request,
+            String routeId,
+            FilterServices services,
+            RequestBodyAccess body) {
         this.request = request;
         this.routeId = routeId;
         this.services = services;

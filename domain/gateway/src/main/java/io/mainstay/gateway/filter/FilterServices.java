@@ -4,4 +4,8 @@ import io.mainstay.gateway.token.TokenValidator;
 
 /// The node-wide services that filters use across requests. Thread-safe.
 public record FilterServices(
-        LocalRateLimiter rateLimiter, TokenLeaseCache leases, TokenValidator tokenValidator, IdempotencyStore idempotencyStore, BulkheadRegistry bulkheads) {}
+        LocalRateLimiter rateLimiter,
+        TokenLeaseCache leases,
+        TokenValidator tokenValidator,
+        IdempotencyStore idempotencyStore,
+        BulkheadRegistry bulkheads) {}

@@ -1,8 +1,8 @@
 package io.mainstay.gateway.filter;
 
 import io.mainstay.gateway.caller.SignedRequest;
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.filter.IdempotencyStore.Claim;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.plan.Clause;
@@ -31,7 +31,8 @@ record IdempotencyFilter(String header, long ttlMs, long waitMs, boolean require
 
     static IdempotencyFilter of(Clause clause) throws BadClauseException {
         ClauseArguments args = ClauseArguments.of(clause, "ttl", "wait", "required");
-        String header = args.text("header") == null ? "Idempotency-Key" : args.requiredHeaderName("header");
+        String header =
+                args.text("header") == null ? "Idempotency-Key" : args.requiredHeaderName("header");
         long ttl = args.durationMs("ttl", 86_400_000);
         long wait = args.durationMs("wait", 10_000);
         boolean required = args.flag("required", false);
@@ -42,7 +43,8 @@ record IdempotencyFilter(String header, long ttlMs, long waitMs, boolean require
         return new IdempotencyFilter(header, ttl, wait, required);
     }
 
-    private static DirectResponse error(FilterContext context, int status, String code, String message) {
+    private static DirectResponse error(
+            FilterContext context, int status, String code, String message) {
         return DirectResponse.error(status, code, message, context.routeId());
     }
 
@@ -74,21 +76,30 @@ record IdempotencyFilter(String header, long ttlMs, long waitMs, boolean require
                     context,
                     413,
                     "body-too-large",
-                    "Request body too large: with the " + header + " header, a body may have at most " + MAX_REQUEST_BODY_BYTES + " bytes");
+                    "Request body too large: with the "
+                            + header
+                            + " header, a body may have at most "
+                            + MAX_REQUEST_BODY_BYTES
+                            + " bytes");
         }
         return claimKey(context, key, fingerprint(request, bytes));
     }
 
     private static String fingerprint(GatewayRequest request, byte[] body) {
         return digest(
-                request.method() + ' ' + request.originalTarget() + '\n' + SignedRequest.digest(body));
+                request.method()
+                        + ' '
+                        + request.originalTarget()
+                        + '\n'
+                        + SignedRequest.digest(body));
     }
 
     private static String digest(String text) {
         return SignedRequest.digest(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private @Nullable DirectResponse claimKey(FilterContext context, String key, String fingerprint) {
+    private @Nullable DirectResponse claimKey(
+            FilterContext context, String key, String fingerprint) {
         // Keys are scoped to the caller.
         String callerName = context.caller().name();
         String scope =
@@ -111,7 +122,9 @@ record IdempotencyFilter(String header, long ttlMs, long waitMs, boolean require
         context.setState(this, claim);
         return switch (claim.join()) {
             case Claim.First _ -> {
-                context.recorder(new IdempotencyRecorder(context.services().idempotencyStore(), id, fingerprint));
+                context.recorder(
+                        new IdempotencyRecorder(
+                                context.services().idempotencyStore(), id, fingerprint));
                 yield null;
             }
             case Claim.Completed(String storedFingerprint, DirectResponse stored) ->
@@ -127,7 +140,11 @@ record IdempotencyFilter(String header, long ttlMs, long waitMs, boolean require
                                     "The first request with this idempotency key is still in progress")
                             : keyReusedError(context);
             case Claim.Unknown(String reason) ->
-                    error(context, 503, "idempotency-unavailable", "Cannot look up the idempotency key: " + reason);
+                    error(
+                            context,
+                            503,
+                            "idempotency-unavailable",
+                            "Cannot look up the idempotency key: " + reason);
         };
     }
 

@@ -1,7 +1,7 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.http.GatewayResponse;
 import io.mainstay.gateway.plan.Clause;
 
@@ -20,7 +20,8 @@ import java.util.Locale;
 ///
 /// @param names the names of the fields to remove
 /// @param recursive whether to remove them from nested objects too
-public record JsonFieldsFilter(List<String> names, boolean recursive) implements ResponseBodyFilter {
+public record JsonFieldsFilter(List<String> names, boolean recursive)
+        implements ResponseBodyFilter {
 
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 

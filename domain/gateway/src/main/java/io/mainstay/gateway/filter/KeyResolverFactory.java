@@ -41,8 +41,8 @@ public final class KeyResolverFactory {
     /// @param configured a bean reference such as `#{@userKeyResolver}`, or one of the built-in
     ///     forms
     /// @param settings the plan's settings, which may define `key-resolvers.userKeyResolver`
-    public static Function<GatewayRequest, @Nullable String> of(String configured, PlanSettings settings)
-            throws BadClauseException {
+    public static Function<GatewayRequest, @Nullable String> of(
+            String configured, PlanSettings settings) throws BadClauseException {
         String text = configured.strip();
         if (!text.startsWith("#{")) {
             return parse(text, text);
@@ -87,8 +87,8 @@ public final class KeyResolverFactory {
         throw unknownBean(bean, configured);
     }
 
-    private static Function<GatewayRequest, @Nullable String> inferFromBeanName(String bean, String text)
-            throws BadClauseException {
+    private static Function<GatewayRequest, @Nullable String> inferFromBeanName(
+            String bean, String text) throws BadClauseException {
         String name = bean.toLowerCase(Locale.ROOT);
         if (name.contains("principal")) {
             return parse("caller", text);
@@ -139,7 +139,9 @@ public final class KeyResolverFactory {
         return switch (kind) {
             case "header" -> request -> request.fields().first(name);
             case "token" ->
-                    request -> JwtVerifier.unverifiedClaim(request.fields().first("authorization"), name);
+                    request ->
+                            JwtVerifier.unverifiedClaim(
+                                    request.fields().first("authorization"), name);
             case "query" -> request -> first(request.parameters().values(name));
             case "cookie" -> request -> first(PredicateFactory.cookies(request, name));
             case "variable" -> request -> variable(request.variables(), name);
@@ -148,7 +150,8 @@ public final class KeyResolverFactory {
     }
 
     private static BadClauseException unknown(String configured) {
-        return new BadClauseException("the key resolver is '" + configured + "', allowed: " + ALLOWED);
+        return new BadClauseException(
+                "the key resolver is '" + configured + "', allowed: " + ALLOWED);
     }
 
     private static @Nullable String first(List<String> values) {

@@ -42,7 +42,13 @@ public record LoadBalancingPolicy(
     /// The default policy: weighted round-robin.
     public static final LoadBalancingPolicy ROUND_ROBIN =
             new LoadBalancingPolicy(
-                    Kind.ROUND_ROBIN, null, DEFAULT, Collections.emptySortedMap(), 0, false, List.of());
+                    Kind.ROUND_ROBIN,
+                    null,
+                    DEFAULT,
+                    Collections.emptySortedMap(),
+                    0,
+                    false,
+                    List.of());
 
     private static final String ALLOWED =
             "turns, least-requests, hash:KEY with KEY one of " + KeyResolverFactory.ALLOWED;
@@ -102,7 +108,9 @@ public record LoadBalancingPolicy(
             int separator = pair.indexOf('=');
             if (separator < 1) {
                 throw new BadClauseException(
-                        "instances is '" + text + "', allowed: name=value pairs of labels or metadata");
+                        "instances is '"
+                                + text
+                                + "', allowed: name=value pairs of labels or metadata");
             }
             labels.put(pair.substring(0, separator).strip(), pair.substring(separator + 1).strip());
         }

@@ -139,7 +139,8 @@ public final class LocalRateLimiter {
             boolean allowed = sum < max;
             count += allowed ? 1 : 0;
             long remaining = max - sum - (allowed ? 1 : 0);
-            long waitMs = remaining > 0 ? 0 : (long) ((1 - elapsedFraction) * nanos / 1_000_000) + 1;
+            long waitMs =
+                    remaining > 0 ? 0 : (long) ((1 - elapsedFraction) * nanos / 1_000_000) + 1;
             return new Decision(allowed, Math.max(0, remaining), waitMs);
         }
     }

@@ -1,7 +1,7 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.http.GatewayResponse;
 import io.mainstay.gateway.plan.Clause;
 
@@ -42,7 +42,8 @@ final class LocationFilter implements RouteFilter {
                         clause, "stripVersion", "locationHeaderName", "hostValue", "protocols");
         String stripMode = args.text("stripVersion", "AS_IN_REQUEST").toUpperCase(Locale.ROOT);
         if (!stripMode.matches("NEVER_STRIP|AS_IN_REQUEST|ALWAYS_STRIP")) {
-            throw args.invalid("stripVersion", stripMode, "NEVER_STRIP, AS_IN_REQUEST, ALWAYS_STRIP");
+            throw args.invalid(
+                    "stripVersion", stripMode, "NEVER_STRIP, AS_IN_REQUEST, ALWAYS_STRIP");
         }
         String headerName = args.text("locationHeaderName", "Location");
         String host = args.text("hostValue");
@@ -55,7 +56,8 @@ final class LocationFilter implements RouteFilter {
                 headerName,
                 host,
                 ClauseArguments.pattern(clause.name() + "'s protocols", before + "(?=/)"),
-                ClauseArguments.pattern(clause.name() + "'s protocols", before + "(?:/v\\d+)?(?=/)"));
+                ClauseArguments.pattern(
+                        clause.name() + "'s protocols", before + "(?:/v\\d+)?(?=/)"));
     }
 
     @Override

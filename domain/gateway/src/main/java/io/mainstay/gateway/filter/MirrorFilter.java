@@ -1,7 +1,7 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.plan.Clause;
 
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,8 @@ record MirrorFilter(TargetUrl target, double fraction) implements RouteFilter {
         ClauseArguments args = ClauseArguments.of(clause, "uri", "percent");
         TargetUrl target = TargetUrl.of(args.required("uri"), true);
         if (target.scheme().equals("forward") || target.scheme().equals("no")) {
-            throw args.invalid("uri", target.toString(), "http://host:port, https://host, lb://service");
+            throw args.invalid(
+                    "uri", target.toString(), "http://host:port, https://host, lb://service");
         }
         long percent = args.number("percent", 100, 0, 100);
         args.rejectUnknown();

@@ -1,7 +1,7 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.plan.Clause;
 
@@ -15,7 +15,8 @@ import java.util.function.Function;
 /// queues up to fifty. Each node limits independently.
 ///
 /// @param key extracts the key of callers that are paced separately; `null` if all share one bucket
-record PaceFilter(long rate, long maxWaiting, @Nullable Function<GatewayRequest, @Nullable String> key)
+record PaceFilter(
+        long rate, long maxWaiting, @Nullable Function<GatewayRequest, @Nullable String> key)
         implements RouteFilter {
 
     static PaceFilter of(Clause clause, PlanSettings settings) throws BadClauseException {
@@ -25,7 +26,8 @@ record PaceFilter(long rate, long maxWaiting, @Nullable Function<GatewayRequest,
         long maxWaiting = args.number("queue", rate, 0, 100_000);
         String key = args.text("key");
         args.rejectUnknown();
-        return new PaceFilter(rate, maxWaiting, key == null ? null : KeyResolverFactory.of(key, settings));
+        return new PaceFilter(
+                rate, maxWaiting, key == null ? null : KeyResolverFactory.of(key, settings));
     }
 
     @Override
@@ -35,7 +37,10 @@ record PaceFilter(long rate, long maxWaiting, @Nullable Function<GatewayRequest,
             return null;
         }
         String caller = key == null ? "" : key.apply(context.request());
-        long waitMs = context.services().rateLimiter().reserveSlot(context.nextCounter("pace") + caller, rate, maxWaiting);
+        long waitMs =
+                context.services()
+                        .rateLimiter()
+                        .reserveSlot(context.nextCounter("pace") + caller, rate, maxWaiting);
         if (waitMs < 0) {
             return DirectResponse.error(
                             429,

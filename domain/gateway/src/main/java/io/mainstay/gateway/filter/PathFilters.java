@@ -1,10 +1,10 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
-import io.mainstay.gateway.http.PercentEncoding;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.http.HttpStatuses;
+import io.mainstay.gateway.http.PercentEncoding;
 import io.mainstay.gateway.plan.Clause;
 
 import org.jspecify.annotations.Nullable;
@@ -61,7 +61,8 @@ final class PathFilters {
                                 Objects.requireNonNull(args.pattern("regexp")),
                                 args.text("replacement", ""));
                 args.rejectUnknown();
-                yield pathFilter(request -> PercentEncoding.encodePath(rewrite.applyTo(request.path())));
+                yield pathFilter(
+                        request -> PercentEncoding.encodePath(rewrite.applyTo(request.path())));
             }
             case "SetPath" -> {
                 ClauseArguments args = ClauseArguments.of(clause, "template");
@@ -82,7 +83,8 @@ final class PathFilters {
                 int slash = text.indexOf('/', host);
                 boolean operatorDefined =
                         !text.substring(host, slash < 0 ? text.length() : slash).contains("{");
-                yield targetFilter(context -> template.toUrl(context.request().variables()), operatorDefined);
+                yield targetFilter(
+                        context -> template.toUrl(context.request().variables()), operatorDefined);
             }
             case "RequestHeaderToRequestUri" -> {
                 ClauseArguments args = ClauseArguments.of(clause, "name");
@@ -108,7 +110,8 @@ final class PathFilters {
                 : rest.toString();
     }
 
-    private static RouteFilter targetFilter(Function<FilterContext, @Nullable String> urlSource, boolean operatorDefined) {
+    private static RouteFilter targetFilter(
+            Function<FilterContext, @Nullable String> urlSource, boolean operatorDefined) {
         return new RouteFilter() {
             @Override
             public @Nullable DirectResponse before(FilterContext context) {
@@ -144,7 +147,8 @@ final class PathFilters {
             public DirectResponse before(FilterContext context) {
                 String query = parameters ? context.request().query() : null;
                 String separator = url.indexOf('?') < 0 ? "?" : "&";
-                return DirectResponse.of(status).withHeader("Location", query == null ? url : url + separator + query);
+                return DirectResponse.of(status)
+                        .withHeader("Location", query == null ? url : url + separator + query);
             }
         };
     }

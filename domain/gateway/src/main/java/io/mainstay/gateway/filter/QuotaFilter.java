@@ -1,7 +1,7 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.filter.LocalRateLimiter.Decision;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.plan.Clause;
@@ -37,10 +37,17 @@ record QuotaFilter(long maxRequests, long windowMs, Function<GatewayRequest, @Nu
         Decision decision =
                 context.services()
                         .rateLimiter()
-                        .countInWindow(context.nextCounter("quota " + windowMs) + caller, maxRequests, windowMs);
+                        .countInWindow(
+                                context.nextCounter("quota " + windowMs) + caller,
+                                maxRequests,
+                                windowMs);
         long resetSeconds = (decision.waitMs() + 999) / 1_000;
         RateLimitHeaders.add(
-                context.extraResponseHeaders(), maxRequests, (windowMs + 999) / 1_000, decision.remaining(), resetSeconds);
+                context.extraResponseHeaders(),
+                maxRequests,
+                (windowMs + 999) / 1_000,
+                decision.remaining(),
+                resetSeconds);
         return decision.allowed()
                 ? null
                 : DirectResponse.error(

@@ -1,7 +1,7 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.http.HttpStatuses;
 import io.mainstay.gateway.plan.Clause;
@@ -40,7 +40,10 @@ final class RateLimitFilter implements RouteFilter {
                     "RequestRateLimiter limits by authenticated user by default, but neither JWT validation nor clients are configured. Set key-resolver to one of "
                             + KeyResolverFactory.ALLOWED);
         }
-        this.key = resolver == null || byPrincipal ? _ -> null : KeyResolverFactory.of(resolver, settings);
+        this.key =
+                resolver == null || byPrincipal
+                        ? _ -> null
+                        : KeyResolverFactory.of(resolver, settings);
         String limiter = args.text("rateLimiter");
         if (limiter != null && !limiter.toLowerCase(Locale.ROOT).contains("redis")) {
             throw args.invalid(
@@ -158,12 +161,15 @@ final class RateLimitFilter implements RouteFilter {
                 }
             }
         }
-        LocalRateLimiter.Decision decision = context.services().rateLimiter().takeTokens(bucket, rate, burst, tokens);
+        LocalRateLimiter.Decision decision =
+                context.services().rateLimiter().takeTokens(bucket, rate, burst, tokens);
         if (includeHeaders) {
-            context.extraResponseHeaders().add("X-RateLimit-Remaining", Long.toString(decision.remaining()));
+            context.extraResponseHeaders()
+                    .add("X-RateLimit-Remaining", Long.toString(decision.remaining()));
             context.extraResponseHeaders().add("X-RateLimit-Replenish-Rate", Long.toString(rate));
             context.extraResponseHeaders().add("X-RateLimit-Burst-Capacity", Long.toString(burst));
-            context.extraResponseHeaders().add("X-RateLimit-Requested-Tokens", Long.toString(tokens));
+            context.extraResponseHeaders()
+                    .add("X-RateLimit-Requested-Tokens", Long.toString(tokens));
             RateLimitHeaders.add(
                     context.extraResponseHeaders(),
                     burst / tokens,

@@ -12,7 +12,8 @@ record RegexReplacement(Pattern pattern, String text) {
     private static final Pattern REFERENCE =
             Pattern.compile("\\\\.|\\$(?:(\\d)|\\{([^}]*)}|(.?))", Pattern.DOTALL);
 
-    static RegexReplacement of(String label, Pattern pattern, String configured) throws BadClauseException {
+    static RegexReplacement of(String label, Pattern pattern, String configured)
+            throws BadClauseException {
         String text = configured.replace("$\\", "$");
         int groups = pattern.matcher("").groupCount();
         Matcher references = REFERENCE.matcher(text);
@@ -32,7 +33,8 @@ record RegexReplacement(Pattern pattern, String text) {
             }
         }
         if (text.endsWith("\\") && !text.endsWith("\\\\")) {
-            throw new BadClauseException(label + " has a replacement that ends with an unescaped \\");
+            throw new BadClauseException(
+                    label + " has a replacement that ends with an unescaped \\");
         }
         return new RegexReplacement(pattern, text);
     }

@@ -1,10 +1,10 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.clause.ClauseArguments;
+import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.PercentEncoding;
-import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.plan.Clause;
 
 import org.jspecify.annotations.Nullable;
@@ -94,7 +94,9 @@ final class RequestFilters {
                 String name = args.required("name");
                 args.rejectUnknown();
                 yield mutating(
-                        context -> context.request().query(context.request().parameters().without(name)));
+                        context ->
+                                context.request()
+                                        .query(context.request().parameters().without(name)));
             }
             case "RewriteRequestParameter" -> rewriteParameter(clause);
             case "RequestSize" -> {
@@ -116,7 +118,8 @@ final class RequestFilters {
         void apply(HeaderFields fields, String name, String value);
     }
 
-    private static RouteFilter headerValueFilter(Clause clause, HeaderOperation change) throws BadClauseException {
+    private static RouteFilter headerValueFilter(Clause clause, HeaderOperation change)
+            throws BadClauseException {
         ClauseArguments args = ClauseArguments.of(clause, "name", "value");
         String name = args.requiredHeaderName("name");
         VariableTemplate value = VariableTemplate.of(args.required("value"));
@@ -152,7 +155,8 @@ final class RequestFilters {
                                                     fields.add(
                                                             name,
                                                             value.toHeaderValue(
-                                                                    context.request().variables())));
+                                                                    context.request()
+                                                                            .variables())));
                                 }
                             });
                 });
@@ -178,9 +182,12 @@ final class RequestFilters {
         return mutating(
                 context -> {
                     GatewayRequest request = context.request();
-                    String added = PercentEncoding.encodeQuery(name + "=" + value.toHeaderValue(request.variables()));
+                    String added =
+                            PercentEncoding.encodeQuery(
+                                    name + "=" + value.toHeaderValue(request.variables()));
                     String query = request.query();
-                    String separator = query == null || query.isEmpty() || query.endsWith("&") ? "" : "&";
+                    String separator =
+                            query == null || query.isEmpty() || query.endsWith("&") ? "" : "&";
                     request.query((query == null ? "" : query) + separator + added);
                 });
     }

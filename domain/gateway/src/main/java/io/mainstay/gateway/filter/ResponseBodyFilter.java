@@ -1,7 +1,7 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.GatewayResponse;
+import io.mainstay.gateway.http.HeaderFields;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
-import io.mainstay.gateway.http.HeaderFields;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.http.GatewayResponse;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.HttpStatuses;
 import io.mainstay.gateway.plan.Clause;
 
@@ -43,7 +43,10 @@ final class ResponseFilters {
                 yield mutating(
                         (context, response) ->
                                 response.fields()
-                                        .set(name, value.toHeaderValue(context.request().variables())));
+                                        .set(
+                                                name,
+                                                value.toHeaderValue(
+                                                        context.request().variables())));
             }
             case "RemoveResponseHeader" -> {
                 ClauseArguments args = ClauseArguments.of(clause, "name");
@@ -119,7 +122,8 @@ final class ResponseFilters {
                     List<String> values = response.fields().all(name);
                     if (!values.isEmpty()) {
                         response.fields().remove(name);
-                        values.forEach(value -> response.fields().add(name, rewrite.applyTo(value)));
+                        values.forEach(
+                                value -> response.fields().add(name, rewrite.applyTo(value)));
                     }
                 });
     }

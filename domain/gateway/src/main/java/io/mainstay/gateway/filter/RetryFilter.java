@@ -1,7 +1,7 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.http.HttpStatuses;
 import io.mainstay.gateway.plan.Clause;
 
@@ -54,7 +54,8 @@ public record RetryFilter(
         for (String status : args.texts("statuses")) {
             int code = HttpStatuses.parse(status).orElse(0);
             if (code == 0) {
-                throw args.invalid("statuses", status, "status codes, or names such as BAD_GATEWAY");
+                throw args.invalid(
+                        "statuses", status, "status codes, or names such as BAD_GATEWAY");
             }
             statuses.add(code);
         }

@@ -1,7 +1,7 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.http.GatewayResponse;
 import io.mainstay.gateway.plan.Clause;
 
@@ -15,7 +15,8 @@ import java.util.Map;
 /// @param fields the header values by name
 record SecureHeaders(Map<String, String> fields) implements RouteFilter {
 
-    private record HeaderSpec(String name, String argument, String setting, String value, boolean enabledByDefault) {}
+    private record HeaderSpec(
+            String name, String argument, String setting, String value, boolean enabledByDefault) {}
 
     private static final List<HeaderSpec> ALL =
             List.of(
@@ -89,8 +90,12 @@ record SecureHeaders(Map<String, String> fields) implements RouteFilter {
         Map<String, String> fields = new LinkedHashMap<>();
         for (HeaderSpec spec : ALL) {
             String value =
-                    args.text(spec.argument, settings.text(settingsPrefix + spec.setting, spec.value));
-            boolean isEnabled = (spec.enabledByDefault || containsIgnoreCase(enabled, spec.name)) && !containsIgnoreCase(disabled, spec.name);
+                    args.text(
+                            spec.argument,
+                            settings.text(settingsPrefix + spec.setting, spec.value));
+            boolean isEnabled =
+                    (spec.enabledByDefault || containsIgnoreCase(enabled, spec.name))
+                            && !containsIgnoreCase(disabled, spec.name);
             if (isEnabled) {
                 fields.put(spec.name, value);
             }
@@ -102,7 +107,10 @@ record SecureHeaders(Map<String, String> fields) implements RouteFilter {
     private static boolean containsIgnoreCase(List<String> names, String name) {
         return names.stream()
                 .anyMatch(
-                        candidate -> candidate.toLowerCase(Locale.ROOT).equals(name.toLowerCase(Locale.ROOT)));
+                        candidate ->
+                                candidate
+                                        .toLowerCase(Locale.ROOT)
+                                        .equals(name.toLowerCase(Locale.ROOT)));
     }
 
     @Override

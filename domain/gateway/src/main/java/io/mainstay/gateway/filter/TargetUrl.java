@@ -16,7 +16,8 @@ import java.util.Locale;
 /// @param path the path including the query; empty if there is none
 /// @param operatorDefined whether an operator configured the host and port; otherwise a client may
 ///     have chosen them
-public record TargetUrl(String scheme, String host, int port, String path, boolean operatorDefined) {
+public record TargetUrl(
+        String scheme, String host, int port, String path, boolean operatorDefined) {
 
     public static TargetUrl of(String text, boolean operatorDefined) throws BadClauseException {
         String rest = text.strip();
@@ -32,7 +33,8 @@ public record TargetUrl(String scheme, String host, int port, String path, boole
                 case "http", "ws" -> parseNetworkUrl("http", uri, rest, operatorDefined);
                 case "https", "wss" -> parseNetworkUrl("https", uri, rest, operatorDefined);
                 case "lb" -> parseNetworkUrl("lb", uri, rest, operatorDefined);
-                case "forward" -> new TargetUrl("forward", "", -1, forwardPath(uri, rest), operatorDefined);
+                case "forward" ->
+                        new TargetUrl("forward", "", -1, forwardPath(uri, rest), operatorDefined);
                 case "no" -> new TargetUrl("no", "", -1, "", operatorDefined);
                 default -> throw invalid(text);
             };
@@ -67,7 +69,8 @@ public record TargetUrl(String scheme, String host, int port, String path, boole
     }
 
     /// Service names may contain `_`, which `java.net.URI` does not accept in a host.
-    private static TargetUrl parseNetworkUrl(String scheme, URI uri, String text, boolean operatorDefined)
+    private static TargetUrl parseNetworkUrl(
+            String scheme, URI uri, String text, boolean operatorDefined)
             throws BadClauseException {
         String authority = uri.getRawAuthority();
         if (authority == null || authority.isEmpty() || authority.indexOf('@') >= 0) {
@@ -89,7 +92,8 @@ public record TargetUrl(String scheme, String host, int port, String path, boole
         }
         String query = uri.getRawQuery();
         String path = uri.getRawPath() == null ? "" : uri.getRawPath();
-        return new TargetUrl(scheme, host, number, query == null ? path : path + "?" + query, operatorDefined);
+        return new TargetUrl(
+                scheme, host, number, query == null ? path : path + "?" + query, operatorDefined);
     }
 
     public boolean isSecure() {

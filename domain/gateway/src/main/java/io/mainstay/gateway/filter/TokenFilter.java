@@ -1,7 +1,7 @@
 package io.mainstay.gateway.filter;
 
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.token.TokenRule;
 import io.mainstay.gateway.token.TokenVerdict;
@@ -62,13 +62,15 @@ public record TokenFilter(TokenRule rule) implements RouteFilter {
     /// Returns the filter that the plan's JWT settings apply to all routes, or `null` if there are
     /// no such settings.
     public static @Nullable TokenFilter of(PlanSettings settings) throws BadClauseException {
-        PlanSettings jwtSettings = settings.withPrefix(SPRING_JWT_PREFIX.substring(0, SPRING_JWT_PREFIX.length() - 1));
+        PlanSettings jwtSettings =
+                settings.withPrefix(SPRING_JWT_PREFIX.substring(0, SPRING_JWT_PREFIX.length() - 1));
         if (jwtSettings.isEmpty()) {
             return null;
         }
         if (jwtSettings.text("public-key-location") != null) {
             throw new BadClauseException(
-                    SPRING_JWT_PREFIX + "public-key-location refers to a file of the application and is not supported: use jwk-set-uri");
+                    SPRING_JWT_PREFIX
+                            + "public-key-location refers to a file of the application and is not supported: use jwk-set-uri");
         }
         List<String> algorithms = jwtSettings.texts("jws-algorithms");
         return create(
@@ -83,7 +85,8 @@ public record TokenFilter(TokenRule rule) implements RouteFilter {
     public @Nullable DirectResponse before(FilterContext context) {
         String header = context.request().fields().first("authorization");
         if (header == null || !header.regionMatches(true, 0, "Bearer ", 0, 7)) {
-            return reject(context, 401, "token-missing", "This route requires a bearer token", "Bearer");
+            return reject(
+                    context, 401, "token-missing", "This route requires a bearer token", "Bearer");
         }
         TokenVerdict verdict =
                 context.services()
@@ -106,7 +109,12 @@ public record TokenFilter(TokenRule rule) implements RouteFilter {
             case TokenVerdict.Invalid(String reason) ->
                     reject(context, 401, "token-bad", reason, "Bearer error=\"invalid_token\"");
             case TokenVerdict.Forbidden(String reason) ->
-                    reject(context, 403, "token-scope", reason, "Bearer error=\"insufficient_scope\"");
+                    reject(
+                            context,
+                            403,
+                            "token-scope",
+                            reason,
+                            "Bearer error=\"insufficient_scope\"");
             case TokenVerdict.UnknownKey _ ->
                     reject(
                             context,

@@ -79,7 +79,10 @@ public final class TokenLeaseCache {
         buckets.lease(key, rate, burst, requested)
                 .whenComplete(
                         (granted, error) -> {
-                            long count = error != null || granted == null ? SharedTokenBuckets.UNAVAILABLE : granted;
+                            long count =
+                                    error != null || granted == null
+                                            ? SharedTokenBuckets.UNAVAILABLE
+                                            : granted;
                             onLeaseResponse(lease, count, tokens);
                             response.complete(count);
                         });

@@ -57,7 +57,9 @@ public final class HeaderFields {
     public void addRange(int nameFrom, int nameTo, int valueFrom, int valueTo) {
         int at = count * STRIDE;
         if (at == positions.length) {
-            positions = Arrays.copyOf(positions, Math.max(INITIAL_CAPACITY * STRIDE, positions.length * 2));
+            positions =
+                    Arrays.copyOf(
+                            positions, Math.max(INITIAL_CAPACITY * STRIDE, positions.length * 2));
         }
         positions[at] = nameFrom;
         positions[at + 1] = nameTo;

@@ -29,7 +29,8 @@ public final class QueryParameters {
                                             equals < 0 ? raw : raw.substring(0, equals), true),
                                     equals < 0
                                             ? null
-                                            : PercentEncoding.decode(raw.substring(equals + 1), true)));
+                                            : PercentEncoding.decode(
+                                                    raw.substring(equals + 1), true)));
                 }
             }
         }

@@ -28,7 +28,9 @@ public record AddressRange(byte[] address, int bits) {
 
     private static BadClauseException invalid(String text) {
         return new BadClauseException(
-                "'" + text + "' is not a valid address range, allowed: CIDR notation such as 192.168.1.0/24 or fd00::/8");
+                "'"
+                        + text
+                        + "' is not a valid address range, allowed: CIDR notation such as 192.168.1.0/24 or fd00::/8");
     }
 
     /// Parses an IP address literal. Returns an empty array for a host name, without a DNS lookup.

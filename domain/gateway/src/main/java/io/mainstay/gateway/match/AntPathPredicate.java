@@ -1,7 +1,7 @@
 package io.mainstay.gateway.match;
 
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.plan.Clause;
 
@@ -47,7 +47,8 @@ public final class AntPathPredicate implements RoutePredicate {
     public boolean test(GatewayRequest request) {
         List<String> path = segments(request.tokens().joinFrom(0));
         return patterns.stream()
-                .anyMatch(pattern -> matches(pattern, path, "**", AntPathPredicate::matchesSegment));
+                .anyMatch(
+                        pattern -> matches(pattern, path, "**", AntPathPredicate::matchesSegment));
     }
 
     private static boolean matchesSegment(String pattern, String segment) {

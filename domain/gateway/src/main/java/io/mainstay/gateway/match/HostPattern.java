@@ -1,7 +1,7 @@
 package io.mainstay.gateway.match;
 
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.clause.ClauseArguments;
 
 import org.jspecify.annotations.Nullable;
 
@@ -60,8 +60,7 @@ public final class HostPattern {
             }
         }
         if (depth != 0) {
-            throw new BadClauseException(
-                    "invalid host pattern '" + text + "': unbalanced braces");
+            throw new BadClauseException("invalid host pattern '" + text + "': unbalanced braces");
         }
         return labels;
     }
@@ -92,15 +91,18 @@ public final class HostPattern {
                     });
             at++;
         }
-        Pattern pattern = ClauseArguments.pattern("the regular expression in " + text, "(?i)" + expression);
+        Pattern pattern =
+                ClauseArguments.pattern("the regular expression in " + text, "(?i)" + expression);
         if (pattern.matcher("").groupCount() != names.size()) {
             throw new BadClauseException(
                     "the host pattern '"
                             + text
                             + "' has a regular expression with capturing groups: use (?:...)");
         }
-        boolean hasWildcard = !names.isEmpty() || label.indexOf('*') >= 0 || label.indexOf('?') >= 0;
-        return new Label(pattern, List.copyOf(names), hasWildcard ? "" : label.toLowerCase(Locale.ROOT));
+        boolean hasWildcard =
+                !names.isEmpty() || label.indexOf('*') >= 0 || label.indexOf('?') >= 0;
+        return new Label(
+                pattern, List.copyOf(names), hasWildcard ? "" : label.toLowerCase(Locale.ROOT));
     }
 
     /// Returns the labels that every matching host name ends with, last label first.
@@ -151,7 +153,9 @@ public final class HostPattern {
             if (current == ANY_LABELS) {
                 wildcard = label++;
                 resume = at;
-            } else if (current != null && at < host.size() && matchesLabel(current, host.get(at), captured)) {
+            } else if (current != null
+                    && at < host.size()
+                    && matchesLabel(current, host.get(at), captured)) {
                 label++;
                 at++;
             } else if (wildcard >= 0 && resume < host.size()) {

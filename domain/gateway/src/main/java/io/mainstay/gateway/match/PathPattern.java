@@ -1,7 +1,7 @@
 package io.mainstay.gateway.match;
 
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.http.PathTokens;
 
 import org.jspecify.annotations.Nullable;
@@ -64,9 +64,11 @@ public final class PathPattern {
             boolean rest = segment.equals("**") || segment.startsWith("{*");
             if (rest) {
                 if (end < text.length() && at > 0) {
-                    throw invalid(text, segment + " is allowed only at the beginning or at the end");
+                    throw invalid(
+                            text, segment + " is allowed only at the beginning or at the end");
                 }
-                parts.add(new Part.Rest(segment.equals("**") ? "" : variableName(text, segment, 2)));
+                parts.add(
+                        new Part.Rest(segment.equals("**") ? "" : variableName(text, segment, 2)));
                 at = end;
             } else {
                 parts.add(new Part.Slash());
@@ -162,14 +164,16 @@ public final class PathPattern {
                     });
             at++;
         }
-        Pattern pattern = ClauseArguments.pattern("the regular expression in " + text, expression.toString());
+        Pattern pattern =
+                ClauseArguments.pattern("the regular expression in " + text, expression.toString());
         if (pattern.matcher("").groupCount() != names.size()) {
             throw invalid(text, "a regular expression in braces has capturing groups: use (?:...)");
         }
         return new Part.Mixed(pattern, List.copyOf(names));
     }
 
-    private static String variableName(String text, String segment, int from) throws BadClauseException {
+    private static String variableName(String text, String segment, int from)
+            throws BadClauseException {
         String name = segment.substring(from, segment.length() - 1);
         if (name.isEmpty()
                 || !name.chars()
@@ -179,7 +183,9 @@ public final class PathPattern {
                                                 || c == '_'
                                                 || c == '-'
                                                 || c == '.')) {
-            throw invalid(text, "'" + name + "' is not a valid variable name: use letters, digits, - and _");
+            throw invalid(
+                    text,
+                    "'" + name + "' is not a valid variable name: use letters, digits, - and _");
         }
         return name;
     }
@@ -240,7 +246,9 @@ public final class PathPattern {
                     at++;
                 }
                 case Part other -> {
-                    if (ended || path.isSlash(at) || !matchesSegment(other, path.get(at), captured)) {
+                    if (ended
+                            || path.isSlash(at)
+                            || !matchesSegment(other, path.get(at), captured)) {
                         return false;
                     }
                     at++;

@@ -1,7 +1,7 @@
 package io.mainstay.gateway.match;
 
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.plan.Clause;
 
@@ -104,7 +104,8 @@ public final class PredicateFactory {
         long before = timestampMs(args, "datetime2");
         args.rejectUnknown();
         if (after >= before) {
-            throw new BadClauseException("Between requires the first timestamp to be earlier than the second");
+            throw new BadClauseException(
+                    "Between requires the first timestamp to be earlier than the second");
         }
         return request -> request.nowMs() > after && request.nowMs() < before;
     }
@@ -181,7 +182,8 @@ public final class PredicateFactory {
         return request -> methods.contains(request.method());
     }
 
-    private record PathPredicate(List<PathPattern> paths, boolean trailingSlash) implements RoutePredicate {
+    private record PathPredicate(List<PathPattern> paths, boolean trailingSlash)
+            implements RoutePredicate {
         @Override
         public boolean test(GatewayRequest request) {
             for (PathPattern pattern : paths) {
@@ -241,7 +243,8 @@ public final class PredicateFactory {
         List<String> texts = new ArrayList<>();
         for (Map.Entry<String, String> arg : clause.args().entrySet()) {
             if (arg.getKey().toLowerCase(Locale.ROOT).replace("-", "").equals("maxtrustedindex")) {
-                trusted = ClauseArguments.of(clause, "sources").number("maxTrustedIndex", 1, 1, 100);
+                trusted =
+                        ClauseArguments.of(clause, "sources").number("maxTrustedIndex", 1, 1, 100);
             } else {
                 texts.add(arg.getValue());
             }

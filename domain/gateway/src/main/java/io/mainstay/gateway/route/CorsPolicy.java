@@ -1,11 +1,11 @@
 package io.mainstay.gateway.route;
 
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.filter.DirectResponse;
 import io.mainstay.gateway.filter.PlanSettings;
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.http.HeaderFields;
 
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +76,8 @@ public record CorsPolicy(
                             : ":(" + ports.group(1).replace(',', '|') + ")";
         }
         String quoted = Pattern.quote(origin.replaceFirst("/$", ""));
-        return ClauseArguments.pattern("allowed-origin-patterns", quoted.replace("*", "\\E.*\\Q") + port);
+        return ClauseArguments.pattern(
+                "allowed-origin-patterns", quoted.replace("*", "\\E.*\\Q") + port);
     }
 
     public static boolean isPreflight(GatewayRequest request) {
@@ -106,11 +107,15 @@ public record CorsPolicy(
         }
         String allowed = allowedOrigin(origin);
         String method =
-                preflight ? request.fields().first("access-control-request-method") : request.method();
+                preflight
+                        ? request.fields().first("access-control-request-method")
+                        : request.method();
         List<String> allowedMethods = methods.isEmpty() ? DEFAULT_METHODS : methods;
         boolean anyMethod = allowedMethods.contains("*");
         List<String> requestedHeaders =
-                preflight ? request.fields().listValues("access-control-request-headers") : List.of();
+                preflight
+                        ? request.fields().listValues("access-control-request-headers")
+                        : List.of();
         List<String> granted = requestedHeaders.stream().filter(this::isHeaderAllowed).toList();
         if (allowed == null
                 || (!anyMethod && !allowedMethods.contains(method))
@@ -155,8 +160,14 @@ public record CorsPolicy(
         }
         String trimmed = origin.endsWith("/") ? origin.substring(0, origin.length() - 1) : origin;
         boolean isAllowed =
-                origins.stream().anyMatch(candidate -> candidate.replaceAll("/$", "").equalsIgnoreCase(trimmed))
-                        || originPatterns.stream().anyMatch(candidate -> candidate.matcher(trimmed).matches());
+                origins.stream()
+                                .anyMatch(
+                                        candidate ->
+                                                candidate
+                                                        .replaceAll("/$", "")
+                                                        .equalsIgnoreCase(trimmed))
+                        || originPatterns.stream()
+                                .anyMatch(candidate -> candidate.matcher(trimmed).matches());
         return isAllowed ? origin : null;
     }
 
@@ -165,7 +176,8 @@ public record CorsPolicy(
                 || allowedHeaders.stream()
                         .anyMatch(
                                 candidate ->
-                                        candidate.toLowerCase(Locale.ROOT)
+                                        candidate
+                                                .toLowerCase(Locale.ROOT)
                                                 .equals(header.toLowerCase(Locale.ROOT)));
     }
 }

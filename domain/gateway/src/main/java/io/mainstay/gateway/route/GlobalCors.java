@@ -55,7 +55,10 @@ public final class GlobalCors {
         for (Map.Entry<String, Map<String, String>> entry : byPattern.entrySet()) {
             PlanSettings ruleSettings = new PlanSettings(entry.getValue());
             rules.add(
-                    new Rule(PathPattern.of(entry.getKey()), CorsPolicy.of(ruleSettings), ruleSettings.number(POSITION, 0)));
+                    new Rule(
+                            PathPattern.of(entry.getKey()),
+                            CorsPolicy.of(ruleSettings),
+                            ruleSettings.number(POSITION, 0)));
         }
         rules.sort(Comparator.comparingDouble(Rule::position));
         return new GlobalCors(

@@ -24,6 +24,7 @@ public final class RetryBudget {
 
     /// Returns whether a retry is allowed, and if so charges it to the budget.
     public boolean tryWithdraw() {
-        return credit.getAndUpdate(balance -> balance < RETRY_COST ? balance : balance - RETRY_COST) >= RETRY_COST;
+        return credit.getAndUpdate(balance -> balance < RETRY_COST ? balance : balance - RETRY_COST)
+                >= RETRY_COST;
     }
 }

@@ -1,12 +1,12 @@
 package io.mainstay.gateway.route;
 
-import io.mainstay.gateway.filter.LoadBalancingPolicy;
-import io.mainstay.gateway.filter.ResponseBodyFilter;
-import io.mainstay.gateway.filter.CircuitBreakerFilter;
 import io.mainstay.gateway.filter.CacheFilter;
+import io.mainstay.gateway.filter.CircuitBreakerFilter;
 import io.mainstay.gateway.filter.CompressFilter;
 import io.mainstay.gateway.filter.HedgeFilter;
+import io.mainstay.gateway.filter.LoadBalancingPolicy;
 import io.mainstay.gateway.filter.RequestSize;
+import io.mainstay.gateway.filter.ResponseBodyFilter;
 import io.mainstay.gateway.filter.RetryFilter;
 import io.mainstay.gateway.filter.RouteFilter;
 import io.mainstay.gateway.filter.TargetUrl;

@@ -1,18 +1,18 @@
 package io.mainstay.gateway.route;
 
 import io.mainstay.gateway.caller.Caller;
+import io.mainstay.gateway.filter.BulkheadRegistry;
 import io.mainstay.gateway.filter.DirectResponse;
 import io.mainstay.gateway.filter.FilterContext;
-import io.mainstay.gateway.filter.TokenLeaseCache;
-import io.mainstay.gateway.filter.LocalRateLimiter;
 import io.mainstay.gateway.filter.FilterServices;
 import io.mainstay.gateway.filter.IdempotencyStore;
-import io.mainstay.gateway.filter.BulkheadRegistry;
-import io.mainstay.gateway.filter.RouteFilter;
+import io.mainstay.gateway.filter.LocalRateLimiter;
 import io.mainstay.gateway.filter.RequestBodyAccess;
-import io.mainstay.gateway.http.HeaderFields;
+import io.mainstay.gateway.filter.RouteFilter;
+import io.mainstay.gateway.filter.TokenLeaseCache;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.http.GatewayResponse;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.token.TokenVerdict;
 import io.mainstay.platform.Clock;
@@ -87,17 +87,22 @@ public record RouteExplanation(
     /// @param filter the filter as declared
     /// @param requestChanges a diff of the request, with one entry per added or removed line
     /// @param responseChanges the same diff for a plain 200 response
-    public record FilterStep(String filter, List<String> requestChanges, List<String> responseChanges) {}
+    public record FilterStep(
+            String filter, List<String> requestChanges, List<String> responseChanges) {}
 
     /// @param rateLimiter a separate instance, so that a dry run does not consume real quota
     /// @param isRegistered tests whether a service is registered, by its upper-case name
     public static RouteExplanation of(
-            Router router, GatewayRequest request, LocalRateLimiter rateLimiter, Predicate<String> isRegistered) {
+            Router router,
+            GatewayRequest request,
+            LocalRateLimiter rateLimiter,
+            Predicate<String> isRegistered) {
         Route route = router.route(request, isRegistered);
         TreeMap<String, String> variables = new TreeMap<>(request.variables());
         List<NearMatch> nearMatches = nearMatches(router, request, route);
         if (route == null) {
-            return new RouteExplanation(nearMatches, null, List.of(), variables, List.of(), 404, "");
+            return new RouteExplanation(
+                    nearMatches, null, List.of(), variables, List.of(), 404, "");
         }
         request.clearVariables();
         request.addVariables(variables);
@@ -138,7 +143,8 @@ public record RouteExplanation(
         }
         int status = earlyStatus == 0 ? applyResponseFilters(route, context, steps) : earlyStatus;
         String to = context.target() == null ? route.uri().toString() : context.target().toString();
-        boolean respondsDirectly = earlyStatus > 0 || (context.target() == null && route.uri().scheme().equals("no"));
+        boolean respondsDirectly =
+                earlyStatus > 0 || (context.target() == null && route.uri().scheme().equals("no"));
         return new RouteExplanation(
                 nearMatches,
                 route,
@@ -150,7 +156,8 @@ public record RouteExplanation(
     }
 
     /// Runs the filters on a sample response in reverse order, and returns the resulting status.
-    private static int applyResponseFilters(Route route, FilterContext context, List<FilterStep> steps) {
+    private static int applyResponseFilters(
+            Route route, FilterContext context, List<FilterStep> steps) {
         GatewayResponse response = new GatewayResponse(200, new HeaderFields());
         response.fields().add("Content-Type", "application/json");
         context.extraResponseHeaders().forEach(response.fields()::add);
@@ -183,7 +190,8 @@ public record RouteExplanation(
         };
     }
 
-    private static List<NearMatch> nearMatches(Router router, GatewayRequest request, @Nullable Route chosen) {
+    private static List<NearMatch> nearMatches(
+            Router router, GatewayRequest request, @Nullable Route chosen) {
         List<NearMatch> nearMatches = new ArrayList<>();
         for (Route route : router.routes()) {
             if (route.equals(chosen) || nearMatches.size() == MAX_NEAR_MATCHES) {

@@ -1,7 +1,7 @@
 package io.mainstay.gateway.route;
 
-import io.mainstay.gateway.http.PathTokens;
 import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.http.PathTokens;
 import io.mainstay.gateway.match.HostPattern;
 import io.mainstay.gateway.match.PathPattern;
 import io.mainstay.gateway.match.RoutePredicate;
@@ -105,7 +105,9 @@ final class RouteIndex {
                 collect(node.paths, path, nodes);
             }
         }
-        return nodes.size() == 1 ? firstMatch(nodes.getFirst(), matches) : firstMatchMerged(nodes, matches);
+        return nodes.size() == 1
+                ? firstMatch(nodes.getFirst(), matches)
+                : firstMatchMerged(nodes, matches);
     }
 
     private static void collect(PathNode from, PathTokens path, List<PathNode> nodes) {

@@ -3,8 +3,8 @@ package io.mainstay.gateway.route;
 import io.mainstay.gateway.filter.CircuitBreakerFilter;
 import io.mainstay.gateway.filter.PlanSettings;
 import io.mainstay.gateway.filter.StaticResponseFilter;
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.match.RoutePredicate;
 import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.plan.RoutePlan;
@@ -134,7 +134,8 @@ public final class Router {
         if (service == null || !isRegistered.test(service.toUpperCase(Locale.ROOT))) {
             return declared;
         }
-        return discoveredRoutes.computeIfAbsent(service, name -> builder.apply(locator.definition(name)));
+        return discoveredRoutes.computeIfAbsent(
+                service, name -> builder.apply(locator.definition(name)));
     }
 
     private static boolean yieldsToDiscovery(Route route) {
@@ -150,9 +151,19 @@ public final class Router {
             return null;
         }
         GatewayRequest fallbackRequest =
-                new GatewayRequest("GET", path, null, new HeaderFields(), new InetSocketAddress(0), false, 0, 0);
+                new GatewayRequest(
+                        "GET",
+                        path,
+                        null,
+                        new HeaderFields(),
+                        new InetSocketAddress(0),
+                        false,
+                        0,
+                        0);
         Route fallbackRoute = route(fallbackRequest);
-        return fallbackRoute == null ? null : Route.find(fallbackRoute.filters(), StaticResponseFilter.class);
+        return fallbackRoute == null
+                ? null
+                : Route.find(fallbackRoute.filters(), StaticResponseFilter.class);
     }
 
     private static boolean matches(Route route, GatewayRequest request) {

@@ -1,22 +1,22 @@
 package io.mainstay.gateway.route;
 
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.QuantityParser;
-import io.mainstay.gateway.filter.LoadBalancingPolicy;
-import io.mainstay.gateway.filter.ResponseBodyFilter;
-import io.mainstay.gateway.filter.CircuitBreakerFilter;
 import io.mainstay.gateway.filter.CacheFilter;
+import io.mainstay.gateway.filter.CircuitBreakerFilter;
 import io.mainstay.gateway.filter.CompressFilter;
 import io.mainstay.gateway.filter.FilterFactory;
 import io.mainstay.gateway.filter.HedgeFilter;
 import io.mainstay.gateway.filter.LegacyValues;
+import io.mainstay.gateway.filter.LoadBalancingPolicy;
 import io.mainstay.gateway.filter.PlanSettings;
 import io.mainstay.gateway.filter.RequestSize;
+import io.mainstay.gateway.filter.ResponseBodyFilter;
 import io.mainstay.gateway.filter.RetryFilter;
 import io.mainstay.gateway.filter.RouteFilter;
-import io.mainstay.gateway.filter.TokenFilter;
 import io.mainstay.gateway.filter.TargetUrl;
+import io.mainstay.gateway.filter.TokenFilter;
 import io.mainstay.gateway.match.AntPathPredicate;
 import io.mainstay.gateway.match.PredicateFactory;
 import io.mainstay.gateway.match.RoutePredicate;
@@ -89,7 +89,8 @@ public final class RouterBuilder {
         GlobalCors cors = GlobalCors.NONE;
         try {
             settings = PlanSettings.of(plan);
-            connectMs = settings.durationMs("httpclient.connect-timeout", DEFAULT_CONNECT_TIMEOUT_MS);
+            connectMs =
+                    settings.durationMs("httpclient.connect-timeout", DEFAULT_CONNECT_TIMEOUT_MS);
             responseMs = settings.durationMs("httpclient.response-timeout", 0);
             String trusted = settings.text("trusted-proxies");
             proxies = trusted == null ? null : ClauseArguments.pattern("trusted-proxies", trusted);

@@ -72,7 +72,10 @@ public final class ServiceLocator {
                                         ? name.toLowerCase(Locale.ROOT)
                                         : name.toUpperCase(Locale.ROOT))
                         && name.matches("[\\w.-]+")
-                        && ignored.stream().noneMatch(pattern -> AntPathPredicate.matchesWildcards(pattern, name));
+                        && ignored.stream()
+                                .noneMatch(
+                                        pattern ->
+                                                AntPathPredicate.matchesWildcards(pattern, name));
         return valid ? name : null;
     }
 

@@ -1,7 +1,7 @@
 package io.mainstay.gateway.route;
 
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.filter.KeyResolverFactory;
 import io.mainstay.gateway.filter.PlanSettings;
 import io.mainstay.gateway.http.GatewayRequest;
@@ -27,7 +27,8 @@ record SharePredicate(double fraction, @Nullable Function<GatewayRequest, @Nulla
         long percent = args.number("percent", 0, 0, 100);
         String key = args.text("key");
         args.rejectUnknown();
-        return new SharePredicate(percent / 100.0, key == null ? null : KeyResolverFactory.of(key, settings));
+        return new SharePredicate(
+                percent / 100.0, key == null ? null : KeyResolverFactory.of(key, settings));
     }
 
     @Override

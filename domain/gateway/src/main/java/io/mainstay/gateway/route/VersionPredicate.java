@@ -1,7 +1,7 @@
 package io.mainstay.gateway.route;
 
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.filter.PlanSettings;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.match.ApiVersion;
@@ -92,7 +92,8 @@ record VersionPredicate(
     }
 
     /// @param type the media type, normalized like a setting name: lower case and without `-`
-    private static @Nullable String fromMediaType(GatewayRequest request, String type, String parameter) {
+    private static @Nullable String fromMediaType(
+            GatewayRequest request, String type, String parameter) {
         for (String header : List.of("accept", "content-type")) {
             for (String media : request.fields().listValues(header)) {
                 String[] parts = media.split(";");
@@ -121,6 +122,7 @@ record VersionPredicate(
                 break;
             }
         }
-        return requested != null && (includesLater ? requested.compareTo(from) >= 0 : requested.equals(from));
+        return requested != null
+                && (includesLater ? requested.compareTo(from) >= 0 : requested.equals(from));
     }
 }

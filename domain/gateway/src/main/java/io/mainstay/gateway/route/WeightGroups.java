@@ -1,7 +1,7 @@
 package io.mainstay.gateway.route;
 
-import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.clause.BadClauseException;
+import io.mainstay.gateway.clause.ClauseArguments;
 import io.mainstay.gateway.match.RoutePredicate;
 import io.mainstay.gateway.plan.Clause;
 

@@ -51,9 +51,11 @@ public record WorstCaseLatency(long ms, List<String> parts) {
             sum = attempts * attemptMs;
             parts.add(
                     "%d x (%d ms to connect + %d ms for the response)"
-                            .formatted(attempts, route.connectTimeoutMs(), route.responseTimeoutMs()));
+                            .formatted(
+                                    attempts, route.connectTimeoutMs(), route.responseTimeoutMs()));
             if (route.uri().scheme().equals("lb") && attempts < MAX_CONNECT_ATTEMPTS) {
-                long failoverMs = (long) (MAX_CONNECT_ATTEMPTS - attempts) * route.connectTimeoutMs();
+                long failoverMs =
+                        (long) (MAX_CONNECT_ATTEMPTS - attempts) * route.connectTimeoutMs();
                 sum += failoverMs;
                 parts.add(failoverMs + " ms for unreachable instances");
             }

@@ -93,7 +93,8 @@ public final class GatewayDomain implements Domain {
 
     @Override
     public Map<String, Object> overview() {
-        List<Route> routes = Check.present(service, "The gateway domain is not started").router().routes();
+        List<Route> routes =
+                Check.present(service, "The gateway domain is not started").router().routes();
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("routes", routes.size());
         fields.put(

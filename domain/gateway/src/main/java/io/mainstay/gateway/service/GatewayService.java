@@ -69,7 +69,8 @@ public final class GatewayService implements Gateway {
         this.machine = machine;
         this.threads = threads;
         this.commands =
-                new CommandBatcher<>(meta, MachineId.ROUTES, MAX_PENDING_BYTES, new FailureOutcomes());
+                new CommandBatcher<>(
+                        meta, MachineId.ROUTES, MAX_PENDING_BYTES, new FailureOutcomes());
         this.router = buildRouter(PlanVersion.INITIAL, emptyRouter());
     }
 
@@ -86,8 +87,10 @@ public final class GatewayService implements Gateway {
     }
 
     private static Router emptyRouter() {
-        Router emptyRouter = RouterBuilder.build(RoutePlan.EMPTY, 0, _ -> new RouteMetrics()).router();
-        return io.mainstay.common.Check.present(emptyRouter, "Failed to build a router for the empty plan");
+        Router emptyRouter =
+                RouterBuilder.build(RoutePlan.EMPTY, 0, _ -> new RouteMetrics()).router();
+        return io.mainstay.common.Check.present(
+                emptyRouter, "Failed to build a router for the empty plan");
     }
 
     /// Builds the router for a version. An older release may not understand the plan, and then
@@ -167,11 +170,15 @@ public final class GatewayService implements Gateway {
     }
 
     @Override
-    public CompletableFuture<GatewayOutcome> replace(RoutePlan plan, long expectedRevision, ChangeInfo change) {
+    public CompletableFuture<GatewayOutcome> replace(
+            RoutePlan plan, long expectedRevision, ChangeInfo change) {
         RoutePlan stored =
                 new RoutePlan(
-                        plan.defaultFilters(), ClientCredentialStore.withHashedSecrets(plan.settings()), plan.routes());
-        return validateAndPropose(stored, new GatewayCommand.Replace(auditInfo(change), expectedRevision, stored));
+                        plan.defaultFilters(),
+                        ClientCredentialStore.withHashedSecrets(plan.settings()),
+                        plan.routes());
+        return validateAndPropose(
+                stored, new GatewayCommand.Replace(auditInfo(change), expectedRevision, stored));
     }
 
     @Override
@@ -179,7 +186,8 @@ public final class GatewayService implements Gateway {
         RoutePlan current = machine.versions().getLast().plan();
         RoutePlan singleRoutePlan =
                 new RoutePlan(current.defaultFilters(), current.settings(), List.of(route));
-        return validateAndPropose(singleRoutePlan, new GatewayCommand.Put(auditInfo(change), route));
+        return validateAndPropose(
+                singleRoutePlan, new GatewayCommand.Put(auditInfo(change), route));
     }
 
     @Override
@@ -196,7 +204,8 @@ public final class GatewayService implements Gateway {
         return new AuditInfo(change.author(), change.description(), change.digest());
     }
 
-    private CompletableFuture<GatewayOutcome> validateAndPropose(RoutePlan plan, GatewayCommand command) {
+    private CompletableFuture<GatewayOutcome> validateAndPropose(
+            RoutePlan plan, GatewayCommand command) {
         CompletableFuture<GatewayOutcome> future = new CompletableFuture<>();
         threads.startVirtual(
                 "routes",

@@ -81,7 +81,8 @@ final class RouteFileWatcher {
         RoutePlan plan = result.plan();
         if (!plan.routes().equals(current.plan().routes())
                 || !plan.defaultFilters().equals(current.plan().defaultFilters())
-                || !ClientCredentialStore.withHashedSecrets(plan.settings()).equals(current.plan().settings())) {
+                || !ClientCredentialStore.withHashedSecrets(plan.settings())
+                        .equals(current.plan().settings())) {
             result.problems().forEach(problem -> LOG.warn("{}", problem.format(name)));
             LOG.warn(
                     "The stored routes differ from how route file {} is interpreted now. They stay in effect until the file changes or is imported with 'mainstay route import'",
@@ -107,7 +108,8 @@ final class RouteFileWatcher {
             return;
         }
         GatewayOutcome outcome =
-                gateway.replace(result.plan(), -1, new ChangeInfo("", "file " + name, digest)).join();
+                gateway.replace(result.plan(), -1, new ChangeInfo("", "file " + name, digest))
+                        .join();
         if (outcome instanceof GatewayOutcome.Done done) {
             LOG.info("Imported {} routes from {}", done.version().plan().routes().size(), name);
         } else {

@@ -61,20 +61,31 @@ public final class GatewayMachine implements StateMachine<GatewayCommand, Gatewa
         return Applied.of(
                 switch (command) {
                     case Replace(AuditInfo audit, long expectedRevision, RoutePlan newPlan) ->
-                            expectedRevision >= 0 && expectedRevision != versions.getLast().revision()
+                            expectedRevision >= 0
+                                            && expectedRevision != versions.getLast().revision()
                                     ? Rejected.of(
                                             Reason.CONFLICT,
                                             "The routes were changed concurrently: expected revision %d, but the current revision is %d"
                                                     .formatted(
                                                             expectedRevision,
                                                             versions.getLast().revision()))
-                                    : addVersion(offset, timeMs, audit, PlanDiff.reuseUnchangedRoutes(plan, newPlan));
+                                    : addVersion(
+                                            offset,
+                                            timeMs,
+                                            audit,
+                                            PlanDiff.reuseUnchangedRoutes(plan, newPlan));
                     case Put put ->
-                            addVersion(offset, timeMs, put.audit(), PlanDiff.withRoute(plan, put.route()));
+                            addVersion(
+                                    offset,
+                                    timeMs,
+                                    put.audit(),
+                                    PlanDiff.withRoute(plan, put.route()));
                     case Remove(AuditInfo audit, String id) ->
                             PlanDiff.indexOf(plan, id) < 0
-                                    ? Rejected.of(Reason.NOT_FOUND, "There is no route '" + id + "'")
-                                    : addVersion(offset, timeMs, audit, PlanDiff.withoutRoute(plan, id));
+                                    ? Rejected.of(
+                                            Reason.NOT_FOUND, "There is no route '" + id + "'")
+                                    : addVersion(
+                                            offset, timeMs, audit, PlanDiff.withoutRoute(plan, id));
                     case Restore restore -> restore(offset, timeMs, restore);
                 });
     }
@@ -97,7 +108,9 @@ public final class GatewayMachine implements StateMachine<GatewayCommand, Gatewa
                             .formatted(plan.routes().size(), GatewayLimits.MAX_ROUTES));
         }
         PlanVersion previous = versions.getLast();
-        PlanVersion created = new PlanVersion(offset, timeMs, audit.author(), audit.description(), audit.digest(), plan);
+        PlanVersion created =
+                new PlanVersion(
+                        offset, timeMs, audit.author(), audit.description(), audit.digest(), plan);
         if (previous.revision() == offset) {
             // Several commands can share one log entry. Its offset identifies the last of their
             // versions.

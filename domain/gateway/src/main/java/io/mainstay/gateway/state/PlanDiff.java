@@ -41,7 +41,8 @@ record PlanDiff(List<String> added, List<String> changed, List<String> removed) 
         routes.replaceAll(
                 route -> {
                     RouteDefinition previous = old.getOrDefault(route.id(), route);
-                    return previous.equals(route) && argumentNames(previous).equals(argumentNames(route))
+                    return previous.equals(route)
+                                    && argumentNames(previous).equals(argumentNames(route))
                             ? previous
                             : route;
                 });

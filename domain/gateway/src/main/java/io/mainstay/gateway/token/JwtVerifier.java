@@ -1,10 +1,10 @@
 package io.mainstay.gateway.token;
 
 import io.mainstay.gateway.caller.Caller;
-import io.mainstay.gateway.token.TokenVerdict.Invalid;
 import io.mainstay.gateway.token.TokenVerdict.Forbidden;
-import io.mainstay.gateway.token.TokenVerdict.Valid;
+import io.mainstay.gateway.token.TokenVerdict.Invalid;
 import io.mainstay.gateway.token.TokenVerdict.UnknownKey;
+import io.mainstay.gateway.token.TokenVerdict.Valid;
 
 import org.jspecify.annotations.Nullable;
 
@@ -58,9 +58,11 @@ public final class JwtVerifier {
             JsonNode joseHeader = decodeObject(parts[0]);
             Algorithm algorithm = ALGORITHMS.get(text(joseHeader, "alg"));
             boolean allowed =
-                    rule.algorithms().isEmpty() || rule.algorithms().contains(text(joseHeader, "alg"));
+                    rule.algorithms().isEmpty()
+                            || rule.algorithms().contains(text(joseHeader, "alg"));
             if (algorithm == null || !allowed || joseHeader.has("crit")) {
-                return new Invalid("The token's signature algorithm or critical header is not accepted");
+                return new Invalid(
+                        "The token's signature algorithm or critical header is not accepted");
             }
             PublicKey key = keys.find(text(joseHeader, "kid"));
             if (key == null) {
@@ -147,7 +149,8 @@ public final class JwtVerifier {
                 (name, value) -> {
                     if (value instanceof ObjectNode) {
                         value.forEachEntry(
-                                (inner, innerValue) -> all.put(name + "." + inner, flatten(inner, innerValue)));
+                                (inner, innerValue) ->
+                                        all.put(name + "." + inner, flatten(inner, innerValue)));
                     } else {
                         all.put(name, flatten(name, value));
                     }
@@ -163,7 +166,9 @@ public final class JwtVerifier {
                     : List.of(text);
         }
         List<String> texts = new ArrayList<>();
-        value.forEach(element -> texts.add(element.isString() ? element.stringValue() : element.toString()));
+        value.forEach(
+                element ->
+                        texts.add(element.isString() ? element.stringValue() : element.toString()));
         return texts;
     }
 

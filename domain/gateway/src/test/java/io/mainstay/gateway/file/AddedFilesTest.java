@@ -27,7 +27,8 @@ class AddedFilesTest {
                     .plan();
 
     private static ReadResult add(RoutePlan current, String yaml) {
-        return RouteFileReader.read("more.yml", yaml.getBytes(StandardCharsets.UTF_8), Map.of(), current);
+        return RouteFileReader.read(
+                "more.yml", yaml.getBytes(StandardCharsets.UTF_8), Map.of(), current);
     }
 
     @Test

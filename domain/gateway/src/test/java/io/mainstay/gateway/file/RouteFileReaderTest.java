@@ -2,8 +2,8 @@ package io.mainstay.gateway.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.gateway.file.RouteFileReader.ReadResult;
 import io.mainstay.gateway.file.RouteFileReader.Diagnostic;
+import io.mainstay.gateway.file.RouteFileReader.ReadResult;
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.plan.RouteDefinition;
 
@@ -136,7 +136,8 @@ class RouteFileReaderTest {
                 .isEqualTo(plan);
         assertThat(read("a.yml", YAML, StandardCharsets.UTF_16BE).plan()).isEqualTo(plan);
         assertThat(read("a.yml", YAML, StandardCharsets.ISO_8859_1).problems())
-                .containsExactly(new Diagnostic(39, "the text is not UTF-8: save the file as UTF-8"));
+                .containsExactly(
+                        new Diagnostic(39, "the text is not UTF-8: save the file as UTF-8"));
     }
 
     @Test

@@ -163,7 +163,8 @@ public class SpringBinderDifferentialTest {
     }
 
     private static List<Object> boundByGateway(Path file) throws IOException {
-        ReadResult reading = RouteFileReader.read(file.toString(), Files.readAllBytes(file), Map.of());
+        ReadResult reading =
+                RouteFileReader.read(file.toString(), Files.readAllBytes(file), Map.of());
         if (!reading.problems().isEmpty()) {
             return List.of(reading.problems());
         }

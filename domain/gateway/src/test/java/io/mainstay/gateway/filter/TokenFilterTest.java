@@ -6,8 +6,8 @@ import io.mainstay.gateway.TestRequests;
 import io.mainstay.gateway.caller.Caller;
 import io.mainstay.gateway.clause.BadClauseException;
 import io.mainstay.gateway.plan.Clause;
-import io.mainstay.gateway.token.TokenValidator;
 import io.mainstay.gateway.token.TokenRule;
+import io.mainstay.gateway.token.TokenValidator;
 import io.mainstay.gateway.token.TokenVerdict;
 
 import org.junit.jupiter.api.Test;

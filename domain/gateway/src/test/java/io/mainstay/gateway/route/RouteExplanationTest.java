@@ -70,7 +70,10 @@ class RouteExplanationTest {
         assertThat(router).isNotNull();
         RouteExplanation explanation =
                 RouteExplanation.of(
-                        router, TestRequests.of("GET", "/api/orders/1"), new LocalRateLimiter(CLOCK), _ -> false);
+                        router,
+                        TestRequests.of("GET", "/api/orders/1"),
+                        new LocalRateLimiter(CLOCK),
+                        _ -> false);
         assertThat(explanation.nearMatches())
                 .singleElement()
                 .satisfies(one -> assertThat(one.routeId()).isEqualTo("beta"))
@@ -84,7 +87,8 @@ class RouteExplanationTest {
                         List.of("- GET /api/orders/1", "+ GET /orders/1"),
                         List.of("+ X-What: orders"),
                         List.of());
-        assertThat(explanation.steps().getLast().responseChanges()).containsExactly("+ X-Sent: yes");
+        assertThat(explanation.steps().getLast().responseChanges())
+                .containsExactly("+ X-Sent: yes");
         assertThat(
                         RouteExplanation.of(
                                         router,

@@ -8,9 +8,9 @@ import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.plan.RoutePlan;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.SimHost;
+import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.SimWorkload;
 
 import org.junit.jupiter.api.Test;
 

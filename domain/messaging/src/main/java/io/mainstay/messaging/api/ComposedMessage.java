@@ -71,7 +71,9 @@ public record ComposedMessage(
             case "message_id" -> decodedProperties.messageId();
             case "correlation_id" -> decodedProperties.correlationId();
             case "timestamp" ->
-                    decodedProperties.has(Property.TIMESTAMP) ? Long.toString(decodedProperties.timestamp()) : null;
+                    decodedProperties.has(Property.TIMESTAMP)
+                            ? Long.toString(decodedProperties.timestamp())
+                            : null;
             default -> null;
         };
     }

@@ -29,7 +29,8 @@ public interface HalfMessageStore {
     /// @param id unique in the cluster
     /// @param user the publishing user
     /// @param checkQueue the queue that receives check-back requests for the publisher's group
-    record PreparedMessage(String id, String vhost, String user, String checkQueue, ComposedMessage message) {}
+    record PreparedMessage(
+            String id, String vhost, String user, String checkQueue, ComposedMessage message) {}
 
     /// @param done receives true if the message is stored durably
     void prepare(PreparedMessage prepared, Consumer<Boolean> done);

@@ -20,7 +20,8 @@ public interface MessageSpanFactory {
     /// @param method `deliver`, or `get` for a message fetched with `basic.get`
     /// @param tag the channel's delivery tag
     /// @return `null` if the message is not traced
-    @Nullable MessageSpan startDelivery(QueueView queue, Delivery delivery, String method, long tag);
+    @Nullable MessageSpan startDelivery(
+            QueueView queue, Delivery delivery, String method, long tag);
 
     /// Starts the span of a message that is being dead-lettered.
     ///

@@ -90,7 +90,9 @@ public interface QueueSession extends AutoCloseable {
     /// @param done receives [QueueStats#NONE] if the queue was deleted
     /// @param onFailure called instead of `done` if the queue is inaccessible
     void inspect(
-            QueueView queue, Consumer<QueueStats> done, Consumer<TopologyOutcome.Rejected> onFailure);
+            QueueView queue,
+            Consumer<QueueStats> done,
+            Consumer<TopologyOutcome.Rejected> onFailure);
 
     /// Commits a transaction's publishes and settlements. For the queues of one raft group this is
     /// atomic: after a crash, either all of them or none have taken effect. `done` receives true

@@ -122,7 +122,9 @@ public final class TrafficCounters {
 
     /// Returns the largest size in a bucket; infinity for the last bucket.
     public static double upperBound(int bucket) {
-        return bucket == SIZE_BUCKET_BOUNDS.length ? Double.POSITIVE_INFINITY : SIZE_BUCKET_BOUNDS[bucket];
+        return bucket == SIZE_BUCKET_BOUNDS.length
+                ? Double.POSITIVE_INFINITY
+                : SIZE_BUCKET_BOUNDS[bucket];
     }
 
     /// @param delta the number of messages in each bucket
@@ -175,7 +177,8 @@ public final class TrafficCounters {
         if (trackedExchanges.sum() < pruneThreshold) {
             return;
         }
-        for (Map.Entry<String, Map<String, ExchangeCounters>> vhostExchanges : exchanges.entrySet()) {
+        for (Map.Entry<String, Map<String, ExchangeCounters>> vhostExchanges :
+                exchanges.entrySet()) {
             for (String name : vhostExchanges.getValue().keySet()) {
                 if (!exists.test(vhostExchanges.getKey(), name)
                         && vhostExchanges.getValue().remove(name) != null) {

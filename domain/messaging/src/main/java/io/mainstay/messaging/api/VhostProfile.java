@@ -36,7 +36,9 @@ public record VhostProfile(
     /// Returns the type of a new queue that is declared without one: the default type if the queue
     /// is eligible for it, otherwise classic.
     public QueueView.Type defaultTypeFor(TopologyChange.DeclareQueue request) {
-        return defaultQueueType != null && canUseDefaultType(request) ? defaultQueueType : QueueView.Type.CLASSIC;
+        return defaultQueueType != null && canUseDefaultType(request)
+                ? defaultQueueType
+                : QueueView.Type.CLASSIC;
     }
 
     /// The prefix `amq.` marks a server-named queue, which a client requests for its private use.

@@ -101,7 +101,8 @@ public final class FieldTableCodec {
     static void requireBytes(ByteBuffer source, int bytes, String what) throws FieldTableException {
         if (source.remaining() < bytes) {
             throw new FieldTableException(
-                    "%s needs %s bytes, but only %s remain".formatted(what, bytes, source.remaining()));
+                    "%s needs %s bytes, but only %s remain"
+                            .formatted(what, bytes, source.remaining()));
         }
     }
 

@@ -1,8 +1,8 @@
 package io.mainstay.messaging.message;
 
+import static io.mainstay.messaging.message.FieldTableCodec.checkNesting;
 import static io.mainstay.messaging.message.FieldTableCodec.readLength;
 import static io.mainstay.messaging.message.FieldTableCodec.requireBytes;
-import static io.mainstay.messaging.message.FieldTableCodec.checkNesting;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -51,10 +51,12 @@ final class FieldTableReader {
             case 'b' -> requireValueBytes(source, 1).get();
             case 'B' -> new FieldValue.UnsignedByte(requireValueBytes(source, 1).get() & 0xff);
             case 's' -> requireValueBytes(source, 2).getShort();
-            case 'u' -> new FieldValue.UnsignedShort(requireValueBytes(source, 2).getShort() & 0xffff);
+            case 'u' ->
+                    new FieldValue.UnsignedShort(requireValueBytes(source, 2).getShort() & 0xffff);
             case 'I' -> requireValueBytes(source, 4).getInt();
             case 'i' ->
-                    new FieldValue.UnsignedInt(Integer.toUnsignedLong(requireValueBytes(source, 4).getInt()));
+                    new FieldValue.UnsignedInt(
+                            Integer.toUnsignedLong(requireValueBytes(source, 4).getInt()));
             case 'l', 'L' -> requireValueBytes(source, 8).getLong();
             case 'f' -> requireValueBytes(source, 4).getFloat();
             case 'd' -> requireValueBytes(source, 8).getDouble();
@@ -83,7 +85,8 @@ final class FieldTableReader {
         }
     }
 
-    private static ByteBuffer requireValueBytes(ByteBuffer source, int bytes) throws FieldTableException {
+    private static ByteBuffer requireValueBytes(ByteBuffer source, int bytes)
+            throws FieldTableException {
         requireBytes(source, bytes, "a field value");
         return source;
     }

@@ -1,8 +1,8 @@
 package io.mainstay.messaging.message;
 
+import static io.mainstay.messaging.message.FieldTableCodec.checkNesting;
 import static io.mainstay.messaging.message.FieldTableCodec.readLength;
 import static io.mainstay.messaging.message.FieldTableCodec.requireBytes;
-import static io.mainstay.messaging.message.FieldTableCodec.checkNesting;
 
 import java.nio.ByteBuffer;
 

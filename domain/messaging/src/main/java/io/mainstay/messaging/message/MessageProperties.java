@@ -91,7 +91,8 @@ public final class MessageProperties {
         try {
             return ofStored(bytes).withoutBcc().bytes();
         } catch (FieldTableException e) {
-            throw new IllegalStateException("Cannot decode message properties that were already validated", e);
+            throw new IllegalStateException(
+                    "Cannot decode message properties that were already validated", e);
         }
     }
 
@@ -176,7 +177,8 @@ public final class MessageProperties {
         try {
             return FieldTableCodec.decode(bytes.duplicate().position(start(Property.HEADERS)));
         } catch (FieldTableException malformed) {
-            throw new IllegalStateException("Cannot decode message headers that were already validated", malformed);
+            throw new IllegalStateException(
+                    "Cannot decode message headers that were already validated", malformed);
         }
     }
 
@@ -307,7 +309,9 @@ public final class MessageProperties {
         byte[] replacement = value == null ? new byte[0] : value;
         ByteBuffer next = ByteBuffer.allocate(bytes.limit() - (to - from) + replacement.length);
         next.putShort((short) (value == null ? flags : flags | property.flag()));
-        next.put(bytes.slice(2, from - 2)).put(replacement).put(bytes.slice(to, bytes.limit() - to));
+        next.put(bytes.slice(2, from - 2))
+                .put(replacement)
+                .put(bytes.slice(to, bytes.limit() - to));
         int[] newStarts = starts.clone();
         for (int i = property.ordinal() + 1; i < newStarts.length; i++) {
             newStarts[i] += replacement.length - (to - from);

@@ -39,7 +39,8 @@ public record PublishId(String publisher, long sequence) {
     private static String publisher(@Nullable Object value) throws FieldTableException {
         if (!(value instanceof String text)) {
             throw new FieldTableException(
-                    "header '%s' is %s, allowed: a string".formatted(PUBLISHER_HEADER, describe(value)));
+                    "header '%s' is %s, allowed: a string"
+                            .formatted(PUBLISHER_HEADER, describe(value)));
         }
         int bytes = text.getBytes(StandardCharsets.UTF_8).length;
         if (bytes == 0 || bytes > MAX_PUBLISHER_BYTES) {

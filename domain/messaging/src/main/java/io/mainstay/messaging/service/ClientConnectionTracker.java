@@ -40,7 +40,8 @@ final class ClientConnectionTracker implements ClientConnections {
         }
     }
 
-    private record TrackedConnection(ClientConnection connection, VhostIncarnation vhostIncarnation) {
+    private record TrackedConnection(
+            ClientConnection connection, VhostIncarnation vhostIncarnation) {
         void closeForDeletedVhost() {
             connection.close("vhost '%s' is deleted".formatted(vhostIncarnation.vhost));
         }
@@ -65,7 +66,8 @@ final class ClientConnectionTracker implements ClientConnections {
 
     /// Called on the apply thread of `meta` for each new view.
     synchronized void onTopologyChanged(TopologyView view) {
-        if (!countByVhost.keySet().stream().allMatch(vhostIncarnation -> vhostIncarnation.existsIn(view))) {
+        if (!countByVhost.keySet().stream()
+                .allMatch(vhostIncarnation -> vhostIncarnation.existsIn(view))) {
             for (TrackedConnection tracked : byId.values()) {
                 if (!tracked.vhostIncarnation.existsIn(view)) {
                     tracked.closeForDeletedVhost();
@@ -77,7 +79,8 @@ final class ClientConnectionTracker implements ClientConnections {
     @Override
     public synchronized void onOpened(ClientConnection connection) {
         String vhost = connection.info().vhost();
-        VhostIncarnation vhostIncarnation = new VhostIncarnation(vhost, incarnation(topology.get(), vhost));
+        VhostIncarnation vhostIncarnation =
+                new VhostIncarnation(vhost, incarnation(topology.get(), vhost));
         TrackedConnection tracked = new TrackedConnection(connection, vhostIncarnation);
         byId.put(connection.id(), tracked);
         traffic.increment(TrafficCounters.Counter.CONNECTIONS_OPENED);
@@ -93,7 +96,8 @@ final class ClientConnectionTracker implements ClientConnections {
         if (tracked != null && tracked.connection == connection) {
             byId.remove(connection.id());
             traffic.increment(TrafficCounters.Counter.CONNECTIONS_CLOSED);
-            countByVhost.computeIfPresent(tracked.vhostIncarnation, (vhostIncarnation, n) -> n == 1 ? null : n - 1);
+            countByVhost.computeIfPresent(
+                    tracked.vhostIncarnation, (vhostIncarnation, n) -> n == 1 ? null : n - 1);
         }
     }
 
@@ -114,7 +118,8 @@ final class ClientConnectionTracker implements ClientConnections {
         RemoteClientConnections remoteConnections = remote;
         return remoteConnections == null
                 ? CompletableFuture.completedFuture(all)
-                : remoteConnections.fetchAll()
+                : remoteConnections
+                        .fetchAll()
                         .thenApply(
                                 remoteList -> {
                                     all.addAll(remoteList);

@@ -1,7 +1,7 @@
 package io.mainstay.messaging.service;
 
-import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyOutcome;
@@ -83,12 +83,14 @@ final class ClusterWideTopology implements Topology {
         this.reachable = reachable;
         this.localRevision = local.view().revision();
         rpc.serve(
-                AWAIT_REVISION_RPC, (node, revision, done) -> whenVisibleLocally(revision, () -> done.accept(true)));
+                AWAIT_REVISION_RPC,
+                (node, revision, done) -> whenVisibleLocally(revision, () -> done.accept(true)));
     }
 
     /// Called when the revision is visible on this node and its queues are served.
     void onVisibleLocally(long revision) {
-        runWaitersUpTo(peerWaiters, () -> localRevision = Math.max(localRevision, revision), revision);
+        runWaitersUpTo(
+                peerWaiters, () -> localRevision = Math.max(localRevision, revision), revision);
     }
 
     private void whenVisibleLocally(long revision, Runnable then) {
@@ -108,7 +110,8 @@ final class ClusterWideTopology implements Topology {
     }
 
     /// Removes and runs the waiters for `revision` and all earlier revisions.
-    private static void runWaitersUpTo(TreeMap<Long, List<Runnable>> waiting, Runnable updateRevision, long revision) {
+    private static void runWaitersUpTo(
+            TreeMap<Long, List<Runnable>> waiting, Runnable updateRevision, long revision) {
         List<Runnable> ready;
         synchronized (waiting) {
             updateRevision.run();
@@ -191,7 +194,10 @@ final class ClusterWideTopology implements Topology {
     }
 
     private void onRoundComplete(long revision) {
-        runWaitersUpTo(pendingChanges, () -> clusterRevision = Math.max(clusterRevision, revision), revision);
+        runWaitersUpTo(
+                pendingChanges,
+                () -> clusterRevision = Math.max(clusterRevision, revision),
+                revision);
         synchronized (pendingChanges) {
             if (pendingChanges.isEmpty()) {
                 roundInFlight = false;

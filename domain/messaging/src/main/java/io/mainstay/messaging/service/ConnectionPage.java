@@ -78,7 +78,13 @@ record ConnectionPage(List<ConnectionSnapshot> clients, boolean more) {
         }
         List<ConnectionSnapshot> clients = new ArrayList<>();
         next.values()
-                .forEach(connection -> clients.add(new ConnectionSnapshot(connection.id(), connection.info(), connection.channels())));
+                .forEach(
+                        connection ->
+                                clients.add(
+                                        new ConnectionSnapshot(
+                                                connection.id(),
+                                                connection.info(),
+                                                connection.channels())));
         return new ConnectionPage(clients, more);
     }
 

@@ -18,7 +18,8 @@ public final class DeletedUserCleanup {
     /// Removes everything that the topology stores under the user's name. Idempotent.
     ///
     /// @return completes when every change has an outcome
-    public static CompletableFuture<Void> removePermissionsAndLimits(Topology topology, String user) {
+    public static CompletableFuture<Void> removePermissionsAndLimits(
+            Topology topology, String user) {
         return CompletableFuture.allOf(
                 deletionsFor(topology.view(), user).stream()
                         .map(topology::change)

@@ -15,7 +15,10 @@ import java.util.function.Supplier;
 /// Provides this node's queues to the sessions of other nodes.
 ///
 /// @param topology supplies the view that readers currently see
-record LocalQueueProvider(HostedQueueGroups hosted, TopologyChangeNotifier topologyNotifier, Supplier<TopologyView> topology)
+record LocalQueueProvider(
+        HostedQueueGroups hosted,
+        TopologyChangeNotifier topologyNotifier,
+        Supplier<TopologyView> topology)
         implements ServedSessionManager.Backend {
 
     @Override
@@ -32,7 +35,8 @@ record LocalQueueProvider(HostedQueueGroups hosted, TopologyChangeNotifier topol
     @Override
     public LocalQueueSession openLocalSession(int group, Executor executor) {
         HostedQueueGroup hostedGroup = hosted.get(group);
-        return LocalQueueSession.resumable(hostedGroup.leaderIngress(), hostedGroup.dispatcher(), executor);
+        return LocalQueueSession.resumable(
+                hostedGroup.leaderIngress(), hostedGroup.dispatcher(), executor);
     }
 
     @Override

@@ -15,10 +15,14 @@ import java.util.function.Supplier;
 /// @param reachable tests whether another node is reachable
 /// @param nodeNames maps a node id to its display name
 record MessagingClusterView(
-        int self, Supplier<Set<Integer>> all, IntPredicate reachable, IntFunction<String> nodeNames) {
+        int self,
+        Supplier<Set<Integer>> all,
+        IntPredicate reachable,
+        IntFunction<String> nodeNames) {
 
     /// The view of a node that is not part of a cluster.
-    static final MessagingClusterView NONE = new MessagingClusterView(0, Set::of, node -> false, Integer::toString);
+    static final MessagingClusterView NONE =
+            new MessagingClusterView(0, Set::of, node -> false, Integer::toString);
 
     boolean isSingleNode() {
         return all.get().size() <= 1;

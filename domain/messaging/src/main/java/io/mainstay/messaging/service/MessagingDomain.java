@@ -137,16 +137,23 @@ public final class MessagingDomain implements Domain {
                 context.platform().clock());
         context.services()
                 .find(ClusterManager.class)
-                .ifPresent(cluster -> service.enableClusterPlacement(() -> reachableNodes(cluster)));
-        context.services().find(PeerCalls.class).ifPresent(calls -> connectToPeers(calls, groups.nodeId()));
+                .ifPresent(
+                        cluster -> service.enableClusterPlacement(() -> reachableNodes(cluster)));
+        context.services()
+                .find(PeerCalls.class)
+                .ifPresent(calls -> connectToPeers(calls, groups.nodeId()));
         if (!messaging.start(groups, service, topology::addWatcher, STARTUP_TIMEOUT)) {
             throw new IOException(
-                    "Queues were not ready within " + STARTUP_TIMEOUT.toSeconds() + " s; check the server log");
+                    "Queues were not ready within "
+                            + STARTUP_TIMEOUT.toSeconds()
+                            + " s; check the server log");
         }
         NodeServices services = context.services();
         services.find(PeerRpc.class).ifPresent(messaging::startClusterSync);
         // The topics domain starts after messaging, so look it up lazily.
-        messaging.topics().setRecordAccess(() -> services.find(TopicRecordAccess.class).orElse(null));
+        messaging
+                .topics()
+                .setRecordAccess(() -> services.find(TopicRecordAccess.class).orElse(null));
         services.register(Messaging.class, messaging);
         context.services().register(MessagingTotals.class, totals);
     }
@@ -174,7 +181,8 @@ public final class MessagingDomain implements Domain {
                 node -> cluster.map(present -> present.isReachable(node)).orElse(false),
                 node -> cluster.map(present -> present.nameOf(node)).orElse("" + node),
                 Duration.ofMillis(context.settings().number(LEADER_TIMEOUT.key())));
-        cluster.ifPresent(present -> messaging.startOrphanedQueueCleanup(() -> removedNodes(present)));
+        cluster.ifPresent(
+                present -> messaging.startOrphanedQueueCleanup(() -> removedNodes(present)));
     }
 
     @Override

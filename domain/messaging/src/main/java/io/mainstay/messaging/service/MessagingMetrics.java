@@ -14,8 +14,11 @@ final class MessagingMetrics {
         Metric messages = Metric.of("mainstay.queue.messages", "Messages in queues");
         meters.gauge(messages.withLabel("state", "ready"), () -> totals.recent().ready());
         meters.gauge(messages.withLabel("state", "unacked"), () -> totals.recent().unacked());
-        meters.gauge(Metric.of("mainstay.queues", "Number of queues"), () -> totals.recent().queues());
-        meters.gauge(Metric.of("mainstay.consumers", "Number of consumers"), () -> totals.recent().consumers());
+        meters.gauge(
+                Metric.of("mainstay.queues", "Number of queues"), () -> totals.recent().queues());
+        meters.gauge(
+                Metric.of("mainstay.consumers", "Number of consumers"),
+                () -> totals.recent().consumers());
         meters.gauge(
                 Metric.of("mainstay.connections", "Open connections of messaging clients"),
                 () -> messaging.clients().connections().size());

@@ -31,13 +31,13 @@ import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.flow.ThrottledQueues;
-import io.mainstay.messaging.queue.ingress.QueueIngress;
 import io.mainstay.messaging.queue.ingress.ProposalBufferPool;
+import io.mainstay.messaging.queue.ingress.QueueIngress;
 import io.mainstay.messaging.queue.ingress.UploadIdGenerator;
-import io.mainstay.messaging.queue.leader.QueueDispatcher;
 import io.mainstay.messaging.queue.leader.DispatcherContext;
 import io.mainstay.messaging.queue.leader.LeaderSession;
 import io.mainstay.messaging.queue.leader.LocalQueueSession;
+import io.mainstay.messaging.queue.leader.QueueDispatcher;
 import io.mainstay.messaging.queue.remote.QueueStatsPage;
 import io.mainstay.messaging.queue.session.QueueGroupAccess;
 import io.mainstay.messaging.queue.session.RoutingQueueSession;
@@ -111,8 +111,10 @@ public final class MessagingService
     private final Map<Long, QueueStats> stats = new ConcurrentHashMap<>();
     private final MessageCountAccumulator messageCounts = new MessageCountAccumulator();
     private final TrafficCounters traffic = new TrafficCounters();
-    private final ClientConnectionTracker clients = new ClientConnectionTracker(this::topologyView, traffic);
-    private final TopologyChangeNotifier topologyNotifier = new TopologyChangeNotifier(hosted, clients, traffic);
+    private final ClientConnectionTracker clients =
+            new ClientConnectionTracker(this::topologyView, traffic);
+    private final TopologyChangeNotifier topologyNotifier =
+            new TopologyChangeNotifier(hosted, clients, traffic);
     private final ThrottledQueues flowing = new ThrottledQueues();
     private final @Nullable MessageSpanFactory tracer;
     private final TopicStreamService topics;
@@ -198,7 +200,8 @@ public final class MessagingService
         for (RaftGroup group : groups) {
             QueueDispatcher dispatcher = new QueueDispatcher(group, machineFor(group.info()), this);
             TopologyReadBarrier readBarrier =
-                    new TopologyReadBarrier(all.meta(), group, new QueueLeadershipListener(group.id(), dispatcher));
+                    new TopologyReadBarrier(
+                            all.meta(), group, new QueueLeadershipListener(group.id(), dispatcher));
             hostedGroups.add(
                     new HostedQueueGroup(
                             group,
@@ -210,7 +213,10 @@ public final class MessagingService
         hosted.register(hostedGroups);
         ticker = platform.threads().every("mainstay-queue-timer", TICK, IDLE_TICK, this::tick);
         CountDownLatch ready = new CountDownLatch(groups.size());
-        all.meta().execute(() -> attachListeners(groups, localTopology, registerWatcher, ready), () -> {});
+        all.meta()
+                .execute(
+                        () -> attachListeners(groups, localTopology, registerWatcher, ready),
+                        () -> {});
         return ready.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
@@ -251,11 +257,14 @@ public final class MessagingService
     /// only when it is visible on all nodes. Call it after [#start].
     void startClusterSync(PeerRpc rpc) {
         replyForwarder = new RpcDirectReplyForwarder(rpc, platform.random().nextLong());
-        clients.setRemoteConnections(new RemoteClientConnections(rpc, clients, nodes.reachable(), nodes.nodeNames()));
-        ClusterWideTopology clusterTopology = new ClusterWideTopology(topology(), rpc, nodes.reachable());
+        clients.setRemoteConnections(
+                new RemoteClientConnections(rpc, clients, nodes.reachable(), nodes.nodeNames()));
+        ClusterWideTopology clusterTopology =
+                new ClusterWideTopology(topology(), rpc, nodes.reachable());
         topology = clusterTopology;
         topologyNotifier.setClusterTopology(clusterTopology);
-        RemoteQueueStatsCache queueStats = new RemoteQueueStatsCache(rpc, QueueStatsPage.LEADER_STATS, this::leaderStats);
+        RemoteQueueStatsCache queueStats =
+                new RemoteQueueStatsCache(rpc, QueueStatsPage.LEADER_STATS, this::leaderStats);
         remoteStats = queueStats;
         RemoteQueueStatsCache readerStats = streamReaderStats.startClusterSync(rpc);
         statsTicker =
@@ -278,8 +287,14 @@ public final class MessagingService
     ///
     /// @param removedNodes supplies the raft ids of the removed nodes
     void startOrphanedQueueCleanup(Supplier<Set<Integer>> removedNodes) {
-        OrphanedQueueCleanup cleanup = new OrphanedQueueCleanup(removedNodes, this::topologyView, this::deleteQueue);
-        orphanTicker = platform.threads().every("mainstay-lost-queues", ORPHAN_CHECK_INTERVAL, cleanup::deleteOrphanedQueues);
+        OrphanedQueueCleanup cleanup =
+                new OrphanedQueueCleanup(removedNodes, this::topologyView, this::deleteQueue);
+        orphanTicker =
+                platform.threads()
+                        .every(
+                                "mainstay-lost-queues",
+                                ORPHAN_CHECK_INTERVAL,
+                                cleanup::deleteOrphanedQueues);
     }
 
     private SortedMap<Long, QueueStats> leaderStats() {
@@ -327,7 +342,8 @@ public final class MessagingService
             TopologyReadBarrier readBarrier = hosted.get(group.id()).readBarrier();
             group.addListener(readBarrier);
             // Queued after the listener's first notification.
-            group.execute(() -> readBarrier.whenReadyOrNotLeader(ready::countDown), ready::countDown);
+            group.execute(
+                    () -> readBarrier.whenReadyOrNotLeader(ready::countDown), ready::countDown);
         }
     }
 
@@ -428,8 +444,11 @@ public final class MessagingService
         }
         RemoteQueueStatsCache remote = hosted.isLeaderOf(queue.group()) ? null : remoteStats;
         QueueStats reported = remote == null ? null : remote.find(queue.id());
-        QueueStats atLeader = reported == null ? stats.getOrDefault(queue.id(), QueueStats.NONE) : reported;
-        return queue.type() == QueueView.Type.STREAM ? streamReaderStats.addTo(queue.id(), atLeader) : atLeader;
+        QueueStats atLeader =
+                reported == null ? stats.getOrDefault(queue.id(), QueueStats.NONE) : reported;
+        return queue.type() == QueueView.Type.STREAM
+                ? streamReaderStats.addTo(queue.id(), atLeader)
+                : atLeader;
     }
 
     @Override
@@ -497,7 +516,10 @@ public final class MessagingService
 
     @Override
     public void proposeControl(
-            int group, List<QueueCommand> commands, Durability level, Consumer<ProposalOutcome> done) {
+            int group,
+            List<QueueCommand> commands,
+            Durability level,
+            Consumer<ProposalOutcome> done) {
         hosted.get(group).leaderIngress().proposeControl(commands, level, done);
     }
 
@@ -529,8 +551,7 @@ public final class MessagingService
                 outcome -> {
                     if (!(outcome instanceof TopologyOutcome.Done)) {
                         LOG.warn(
-                                "Failed to automatically delete queue '{}' in vhost '{}':"
-                                        + " {}",
+                                "Failed to automatically delete queue '{}' in vhost '{}':" + " {}",
                                 view.name(),
                                 view.vhost(),
                                 outcome);
@@ -578,10 +599,12 @@ public final class MessagingService
             return remote.openLeaderSession(group, executor);
         }
         LocalQueueSession localSession =
-                new LocalQueueSession(hosted.get(group).leaderIngress(), dispatcher(group), executor);
+                new LocalQueueSession(
+                        hosted.get(group).leaderIngress(), dispatcher(group), executor);
         return remote == null || GroupKind.ownerNode(group) > 0
                 ? localSession
-                : remote.openLeaderSession(group, localSession, executor, () -> nodes.isSingleNode());
+                : remote.openLeaderSession(
+                        group, localSession, executor, () -> nodes.isSingleNode());
     }
 
     @Override

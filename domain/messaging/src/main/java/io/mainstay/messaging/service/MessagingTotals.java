@@ -40,7 +40,10 @@ public final class MessagingTotals {
             Map<QueueView.Type, MessageCounts> byType) {}
 
     private record Sample(
-            long nanos, Map<Long, QueueStats> stats, Totals totals, Map<TrafficCounters.Counter, Long> traffic) {}
+            long nanos,
+            Map<Long, QueueStats> stats,
+            Totals totals,
+            Map<TrafficCounters.Counter, Long> traffic) {}
 
     private final Messaging messaging;
     private final Clock clock;
@@ -112,7 +115,9 @@ public final class MessagingTotals {
         Sample baseline = older;
         return baseline == null
                 ? 0
-                : perSecond(metric.applyAsLong(current) - metric.applyAsLong(baseline.totals()), baseline.nanos());
+                : perSecond(
+                        metric.applyAsLong(current) - metric.applyAsLong(baseline.totals()),
+                        baseline.nanos());
     }
 
     /// Returns the per-second rate of a traffic counter, rounded to three decimals.
@@ -134,7 +139,8 @@ public final class MessagingTotals {
             return 0;
         }
         QueueStats before = baseline.stats().getOrDefault(queue.id(), QueueStats.NONE);
-        return perSecond(metric.applyAsLong(current) - metric.applyAsLong(before), baseline.nanos());
+        return perSecond(
+                metric.applyAsLong(current) - metric.applyAsLong(before), baseline.nanos());
     }
 
     /// Returns the fraction of the last few seconds in which the queue could deliver its ready

@@ -22,7 +22,8 @@ final class QueueLeaderLocator implements QueueClusterView {
     private final Supplier<TopologyView> topology;
     private final AtomicInteger roundRobin = new AtomicInteger();
 
-    QueueLeaderLocator(HostedQueueGroups hosted, MessagingClusterView nodes, Supplier<TopologyView> topology) {
+    QueueLeaderLocator(
+            HostedQueueGroups hosted, MessagingClusterView nodes, Supplier<TopologyView> topology) {
         this.hosted = hosted;
         this.nodes = nodes;
         this.topology = topology;

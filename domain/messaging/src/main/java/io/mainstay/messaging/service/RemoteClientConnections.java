@@ -2,8 +2,8 @@ package io.mainstay.messaging.service;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.messaging.api.ClientConnections;
 import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
 import io.mainstay.messaging.api.ClientConnections.ClientConnection;
@@ -52,13 +52,18 @@ final class RemoteClientConnections {
     /// @param local this node's connections, which other nodes may request
     /// @param reachable tests whether a node is reachable
     /// @param nodeNames maps a node id to its name
-    RemoteClientConnections(PeerRpc rpc, ClientConnections local, IntPredicate reachable, IntFunction<String> nodeNames) {
+    RemoteClientConnections(
+            PeerRpc rpc,
+            ClientConnections local,
+            IntPredicate reachable,
+            IntFunction<String> nodeNames) {
         this.rpc = rpc;
         this.reachable = reachable;
         this.nodeNames = nodeNames;
         rpc.serve(
                 ConnectionPage.RPC,
-                (node, afterId, done) -> done.accept(ConnectionPage.after(afterId, local.connections())));
+                (node, afterId, done) ->
+                        done.accept(ConnectionPage.after(afterId, local.connections())));
         rpc.serve(
                 CLOSE_RPC,
                 (node, close, done) -> {
@@ -107,7 +112,13 @@ final class RemoteClientConnections {
                 afterId,
                 response -> {
                     response.ifPresent(
-                            page -> page.clients().forEach(snapshot -> collected.add(new RemoteConnection(node, snapshot))));
+                            page ->
+                                    page.clients()
+                                            .forEach(
+                                                    snapshot ->
+                                                            collected.add(
+                                                                    new RemoteConnection(
+                                                                            node, snapshot))));
                     if (response.isPresent() && response.get().more()) {
                         fetchPage(node, response.get().clients().getLast().id(), collected, done);
                     } else {

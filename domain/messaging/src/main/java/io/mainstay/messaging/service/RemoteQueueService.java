@@ -2,17 +2,17 @@ package io.mainstay.messaging.service;
 
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.PeerCalls;
+import io.mainstay.messaging.queue.ingress.ProposalBufferPool;
 import io.mainstay.messaging.queue.ingress.QueueCommandLog;
 import io.mainstay.messaging.queue.ingress.QueueIngress;
-import io.mainstay.messaging.queue.ingress.ProposalBufferPool;
 import io.mainstay.messaging.queue.ingress.UploadIdGenerator;
 import io.mainstay.messaging.queue.leader.LeaderSession;
 import io.mainstay.messaging.queue.leader.LocalQueueSession;
-import io.mainstay.messaging.queue.remote.RpcSessionLink;
-import io.mainstay.messaging.queue.remote.UnackedRecovery;
-import io.mainstay.messaging.queue.remote.RemoteSessionManager;
 import io.mainstay.messaging.queue.remote.QueueClusterView;
+import io.mainstay.messaging.queue.remote.RemoteSessionManager;
+import io.mainstay.messaging.queue.remote.RpcSessionLink;
 import io.mainstay.messaging.queue.remote.ServedSessionManager;
+import io.mainstay.messaging.queue.remote.UnackedRecovery;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
 import io.mainstay.platform.WorkerPool;
@@ -63,12 +63,15 @@ final class RemoteQueueService implements AutoCloseable {
         LongSupplier nowMs = () -> TimeUnit.NANOSECONDS.toMillis(platform.clock().nanoTime());
         this.uploads = new UploadIdGenerator(platform.random().nextLong());
         this.worker = new WorkerPool(platform.threads(), "mainstay-far-queues", 1);
-        RpcSessionLink link = new RpcSessionLink(self, calls, kind, platform.random()::nextLong, nowMs);
+        RpcSessionLink link =
+                new RpcSessionLink(self, calls, kind, platform.random()::nextLong, nowMs);
         this.remoteSessions =
                 new RemoteSessionManager(
                         link, cluster, platform.random().nextLong(), nowMs, timeout.toMillis());
         this.unackedRecovery = new UnackedRecovery(link, nodes, cluster::isReachable, nowMs);
-        this.servedSessions = new ServedSessionManager(link, localQueues, worker::submit, nowMs, remoteSessions, unackedRecovery);
+        this.servedSessions =
+                new ServedSessionManager(
+                        link, localQueues, worker::submit, nowMs, remoteSessions, unackedRecovery);
         link.serve(remoteSessions, servedSessions);
         this.pings = platform.threads().every("mainstay-far-pings", PING_INTERVAL, link::tick);
     }
@@ -87,7 +90,9 @@ final class RemoteQueueService implements AutoCloseable {
         remoteSessions.tick();
         unackedRecovery.tick();
         servedSessions.tick();
-        return remoteSessions.hasPendingWork() || unackedRecovery.isInProgress() || servedSessions.hasPendingWork();
+        return remoteSessions.hasPendingWork()
+                || unackedRecovery.isInProgress()
+                || servedSessions.hasPendingWork();
     }
 
     /// Whether the group has a known, reachable leader.
@@ -104,7 +109,11 @@ final class RemoteQueueService implements AutoCloseable {
     ///
     /// @param localSession the connection's session on this node
     /// @param isSingleNode whether there is no other node
-    LeaderSession openLeaderSession(int group, LocalQueueSession localSession, Executor executor, BooleanSupplier isSingleNode) {
+    LeaderSession openLeaderSession(
+            int group,
+            LocalQueueSession localSession,
+            Executor executor,
+            BooleanSupplier isSingleNode) {
         return remoteSessions.session(group, localSession, executor, isSingleNode);
     }
 
@@ -114,7 +123,8 @@ final class RemoteQueueService implements AutoCloseable {
     }
 
     QueueIngress ingress(int group) {
-        return ingresses.computeIfAbsent(group, id -> new QueueIngress(remoteSessions.log(id), buffers, uploads));
+        return ingresses.computeIfAbsent(
+                group, id -> new QueueIngress(remoteSessions.log(id), buffers, uploads));
     }
 
     /// See [io.mainstay.messaging.queue.leader.DispatcherContext#awaitUnackedRecovery].

@@ -1,7 +1,7 @@
 package io.mainstay.messaging.service;
 
-import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.queue.remote.QueueStatsPage;
 
@@ -33,7 +33,8 @@ final class RemoteQueueStatsCache {
         this.rpc = rpc;
         this.rpcType = rpcType;
         rpc.serve(
-                rpcType, (node, afterId, done) -> done.accept(QueueStatsPage.of(localStats.get(), afterId)));
+                rpcType,
+                (node, afterId, done) -> done.accept(QueueStatsPage.of(localStats.get(), afterId)));
     }
 
     /// Polls all other nodes. Called every few seconds.

@@ -2,8 +2,8 @@ package io.mainstay.messaging.service;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.messaging.api.DirectReplyForwarder;
 import io.mainstay.messaging.message.StoredMessage;
 
@@ -111,7 +111,8 @@ final class RpcDirectReplyForwarder implements DirectReplyForwarder {
 
     @Override
     public void registerReceiver(LocalReplyReceiver receiver) {
-        rpc.serve(CHECK_CONSUMER_RPC, (node, name, done) -> done.accept(receiver.hasConsumer(name)));
+        rpc.serve(
+                CHECK_CONSUMER_RPC, (node, name, done) -> done.accept(receiver.hasConsumer(name)));
         rpc.serve(
                 REPLY_RPC,
                 (node, chunk, done) -> {
@@ -149,7 +150,10 @@ final class RpcDirectReplyForwarder implements DirectReplyForwarder {
             ByteBuffer chunk = bytes.slice(bytes.position(), length);
             bytes.position(bytes.position() + length);
             rpc.call(
-                    node, REPLY_RPC, new ReplyChunk(reply, name, !bytes.hasRemaining(), chunk), ack -> {});
+                    node,
+                    REPLY_RPC,
+                    new ReplyChunk(reply, name, !bytes.hasRemaining(), chunk),
+                    ack -> {});
         }
     }
 

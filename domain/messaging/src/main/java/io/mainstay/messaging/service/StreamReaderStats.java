@@ -24,7 +24,9 @@ final class StreamReaderStats {
     /// @return the cache, which the caller must [refresh][RemoteQueueStatsCache#refresh] every few
     ///     seconds
     RemoteQueueStatsCache startClusterSync(PeerRpc rpc) {
-        RemoteQueueStatsCache remote = new RemoteQueueStatsCache(rpc, QueueStatsPage.REPLICA_READER_STATS, () -> new TreeMap<>(localStats));
+        RemoteQueueStatsCache remote =
+                new RemoteQueueStatsCache(
+                        rpc, QueueStatsPage.REPLICA_READER_STATS, () -> new TreeMap<>(localStats));
         remoteStats = remote;
         return remote;
     }

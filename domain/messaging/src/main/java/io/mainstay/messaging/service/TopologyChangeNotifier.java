@@ -29,7 +29,8 @@ final class TopologyChangeNotifier implements TopologyMachine.Watcher {
     private volatile long revision = -1;
     private volatile @Nullable ClusterWideTopology clusterTopology;
 
-    TopologyChangeNotifier(HostedQueueGroups hosted, ClientConnectionTracker clients, TrafficCounters traffic) {
+    TopologyChangeNotifier(
+            HostedQueueGroups hosted, ClientConnectionTracker clients, TrafficCounters traffic) {
         this.hosted = hosted;
         this.clients = clients;
         this.traffic = traffic;
@@ -89,7 +90,8 @@ final class TopologyChangeNotifier implements TopologyMachine.Watcher {
         }
     }
 
-    private void forEachHostedGroup(BiConsumer<QueueDispatcher, QueueDiffTracker.QueueDiff> action) {
+    private void forEachHostedGroup(
+            BiConsumer<QueueDispatcher, QueueDiffTracker.QueueDiff> action) {
         diffs.forEach(
                 (group, diff) -> {
                     HostedQueueGroup hostedGroup = hosted.find(group);

@@ -1,7 +1,7 @@
 package io.mainstay.messaging.service;
 
-import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.Proposal;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.messaging.queue.ingress.QueueCommandLog;
 

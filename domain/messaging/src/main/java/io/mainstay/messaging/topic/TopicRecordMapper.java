@@ -62,7 +62,9 @@ final class TopicRecordMapper {
         headers.values()
                 .forEach(
                         (name, value) -> {
-                            if (!name.equals(KEY_HEADER) && !name.equals(NO_VALUE_HEADER) && !name.equals(BCC)) {
+                            if (!name.equals(KEY_HEADER)
+                                    && !name.equals(NO_VALUE_HEADER)
+                                    && !name.equals(BCC)) {
                                 converted.add(new Header(name, toBytes(value)));
                             }
                         });
@@ -133,7 +135,8 @@ final class TopicRecordMapper {
                 yield formatted.toString();
             }
             case List<?> values -> values.stream().map(TopicRecordMapper::text).toList().toString();
-            case FieldValue.Bytes(byte[] converted) -> new String(converted, StandardCharsets.UTF_8);
+            case FieldValue.Bytes(byte[] converted) ->
+                    new String(converted, StandardCharsets.UTF_8);
             case FieldValue.Void _ -> "null";
             default -> value.toString();
         };
@@ -173,7 +176,8 @@ final class TopicRecordMapper {
             } else if (value != null && property != null && isShortString(value)) {
                 properties = withProperty(properties, property, value);
             } else if (utf8(header.name()).length <= MAX_SHORT_STRING_BYTES) {
-                headers.put(header.name(), value == null ? FieldValue.Void.VOID : toHeaderValue(value));
+                headers.put(
+                        header.name(), value == null ? FieldValue.Void.VOID : toHeaderValue(value));
             }
         }
         if (key != null) {
@@ -190,7 +194,8 @@ final class TopicRecordMapper {
                         : properties.withHeaders(new FieldTable(headers)).bytes();
         ByteBuffer bytes =
                 ByteBuffer.allocate(
-                        StoredMessage.bytes(exchange, routingKey, encodedProperties.remaining(), body.length));
+                        StoredMessage.bytes(
+                                exchange, routingKey, encodedProperties.remaining(), body.length));
         StoredMessage.writePrefix(bytes, exchange, routingKey, encodedProperties);
         return new StoredMessage(bytes.put(body).flip());
     }

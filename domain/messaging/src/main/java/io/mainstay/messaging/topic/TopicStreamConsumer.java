@@ -69,7 +69,8 @@ final class TopicStreamConsumer implements QueueConsumer {
     // --- subscribing -----------------------------------------------------------------------------
 
     void start() {
-        topics.ensureTopic(source.topic()).thenAccept(error -> runOnEventLoop(() -> onTopicOpened(error)));
+        topics.ensureTopic(source.topic())
+                .thenAccept(error -> runOnEventLoop(() -> onTopicOpened(error)));
     }
 
     private void onTopicOpened(String error) {
@@ -101,7 +102,8 @@ final class TopicStreamConsumer implements QueueConsumer {
     private void start(StreamOffset offset, Offsets current) {
         switch (offset) {
             case StreamOffset.First _ -> subscribeAt(current.start());
-            case StreamOffset.Last _ -> subscribeAt(Math.max(current.start(), current.committedEnd() - 1));
+            case StreamOffset.Last _ ->
+                    subscribeAt(Math.max(current.start(), current.committedEnd() - 1));
             case StreamOffset.Next _ -> subscribeAt(current.end());
             case StreamOffset.At(long number) -> subscribeAt(Math.max(number, current.start()));
             case StreamOffset.Since(long timeMs) ->
@@ -179,7 +181,11 @@ final class TopicStreamConsumer implements QueueConsumer {
         } else if (fetchOffset < current.committedEnd()) {
             reading = true;
             topics.read(
-                    source.topic(), partition, fetchOffset, FETCH_BYTES, result -> runOnEventLoop(() -> onRead(result)));
+                    source.topic(),
+                    partition,
+                    fetchOffset,
+                    FETCH_BYTES,
+                    result -> runOnEventLoop(() -> onRead(result)));
         }
     }
 
@@ -259,7 +265,8 @@ final class TopicStreamConsumer implements QueueConsumer {
             try {
                 handle.close();
             } catch (Exception e) {
-                throw new IllegalStateException("Failed to close the watch on a topic partition", e);
+                throw new IllegalStateException(
+                        "Failed to close the watch on a topic partition", e);
             }
         }
     }

@@ -40,7 +40,11 @@ final class TopicStreamPublisher {
     private record PartitionKey(String topic, int partition) {}
 
     private record PendingRecord(
-            TopicBackedStream stream, Entry record, PublishListener listener, long sequence, int bytes) {}
+            TopicBackedStream stream,
+            Entry record,
+            PublishListener listener,
+            long sequence,
+            int bytes) {}
 
     private static final class Batch {
         final List<PendingRecord> messages = new ArrayList<>();
@@ -74,7 +78,9 @@ final class TopicStreamPublisher {
         } else if (access.partitionCount(stream.topic()) == 0) {
             List<PendingRecord> first = new ArrayList<>(List.of(pending));
             awaitingTopic.put(stream.topic(), first);
-            access.ensureTopic(stream.topic()).thenAccept(error -> runOnEventLoop(() -> onTopicOpened(access, stream.topic())));
+            access.ensureTopic(stream.topic())
+                    .thenAccept(
+                            error -> runOnEventLoop(() -> onTopicOpened(access, stream.topic())));
         } else {
             add(access, pending);
         }
@@ -138,18 +144,24 @@ final class TopicStreamPublisher {
         sent.forEach((partitionKey, batch) -> send(access, partitionKey, batch.messages));
     }
 
-    private void send(TopicRecordAccess access, PartitionKey partitionKey, List<PendingRecord> messages) {
+    private void send(
+            TopicRecordAccess access, PartitionKey partitionKey, List<PendingRecord> messages) {
         access.append(
                 partitionKey.topic,
                 partitionKey.partition,
                 messages.stream().map(PendingRecord::record).toList(),
-                outcome -> runOnEventLoop(() -> onBatchOutcome(access, partitionKey, messages, outcome)));
+                outcome ->
+                        runOnEventLoop(
+                                () -> onBatchOutcome(access, partitionKey, messages, outcome)));
     }
 
     /// One invalid record causes its whole batch to be rejected, so the records are then retried
     /// individually.
     private void onBatchOutcome(
-            TopicRecordAccess access, PartitionKey partitionKey, List<PendingRecord> messages, PublishOutcome outcome) {
+            TopicRecordAccess access,
+            PartitionKey partitionKey,
+            List<PendingRecord> messages,
+            PublishOutcome outcome) {
         if (outcome == PublishOutcome.REJECTED && messages.size() > 1) {
             messages.forEach(pending -> send(access, partitionKey, List.of(pending)));
         } else {

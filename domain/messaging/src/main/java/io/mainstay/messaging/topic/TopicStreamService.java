@@ -52,7 +52,8 @@ public final class TopicStreamService {
         }
         List<Offsets> all = new ArrayList<>();
         for (int partition = 0; partition < access.partitionCount(stream.topic()); partition++) {
-            if (stream.partition() == TopicBackedStream.ALL_PARTITIONS || stream.partition() == partition) {
+            if (stream.partition() == TopicBackedStream.ALL_PARTITIONS
+                    || stream.partition() == partition) {
                 Offsets offsets = access.offsets(stream.topic(), partition);
                 if (offsets != null) {
                     all.add(offsets);

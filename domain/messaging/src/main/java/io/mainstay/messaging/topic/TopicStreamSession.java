@@ -81,7 +81,8 @@ final class TopicStreamSession implements QueueSession {
             }
         }
         PublishListener joined =
-                new PublishOutcomeAggregator(listener, topics.size() + (nonTopic.isEmpty() ? 0 : 1));
+                new PublishOutcomeAggregator(
+                        listener, topics.size() + (nonTopic.isEmpty() ? 0 : 1));
         if (!nonTopic.isEmpty()) {
             delegate.publish(message, nonTopic, joined, sequence);
         }
@@ -121,7 +122,8 @@ final class TopicStreamSession implements QueueSession {
             return delegate.consume(queue, spec, listener);
         }
         consumers.removeIf(TopicStreamConsumer::isClosed);
-        TopicStreamConsumer topicConsumer = new TopicStreamConsumer(records, topic, spec, listener, executor);
+        TopicStreamConsumer topicConsumer =
+                new TopicStreamConsumer(records, topic, spec, listener, executor);
         consumers.add(topicConsumer);
         topicConsumer.start();
         return topicConsumer;
@@ -169,7 +171,8 @@ final class TopicStreamSession implements QueueSession {
                                 }));
     }
 
-    private static List<Delivery> toDeliveries(QueueView queue, TopicRecordAccess.ReadResult result, int max) {
+    private static List<Delivery> toDeliveries(
+            QueueView queue, TopicRecordAccess.ReadResult result, int max) {
         return result.records().stream()
                 .limit(max)
                 .map(
@@ -238,7 +241,9 @@ final class TopicStreamSession implements QueueSession {
                         });
         for (Transaction.PendingPublish each : transaction.publishes()) {
             List<QueueView> queueTargets =
-                    each.targets().stream().filter(item -> !TopicBackedStream.isTopicBacked(item)).toList();
+                    each.targets().stream()
+                            .filter(item -> !TopicBackedStream.isTopicBacked(item))
+                            .toList();
             if (!queueTargets.isEmpty()) {
                 nonTopic.add(new Transaction.PendingPublish(each.message(), queueTargets));
             }
@@ -246,7 +251,8 @@ final class TopicStreamSession implements QueueSession {
                 TopicBackedStream topic = TopicBackedStream.of(target);
                 if (topic != null) {
                     Runnable onOutcome = pending.addTask();
-                    publisher().publish(
+                    publisher()
+                            .publish(
                                     topic,
                                     each.message(),
                                     streams.nowMs(),

@@ -73,11 +73,13 @@ class FieldTableCodecTest {
 
     @Test
     void declaredLengthBeyondInputIsRejected() {
-        assertRejected("7fffffff" + "0161", "a field table declares 2147483647 bytes, but only 2 remain");
+        assertRejected(
+                "7fffffff" + "0161", "a field table declares 2147483647 bytes, but only 2 remain");
         assertRejected("ffffffff", "declares 4294967295 bytes");
         assertRejected("00000007" + "0161" + "53" + "7fffffff", "a long string declares");
         assertRejected("00000003" + "056161", "short string");
-        assertRejected("00000003" + "0161" + "49", "a field value needs 4 bytes, but only 0 remain");
+        assertRejected(
+                "00000003" + "0161" + "49", "a field value needs 4 bytes, but only 0 remain");
         assertRejected("0000", "the length of a field table needs 4 bytes");
     }
 

@@ -22,7 +22,8 @@ class HeaderScannerTest {
 
     private static @Nullable String find(ByteBuffer properties) {
         int before = properties.position();
-        String found = HeaderScanner.findString(properties, NAME.getBytes(StandardCharsets.ISO_8859_1));
+        String found =
+                HeaderScanner.findString(properties, NAME.getBytes(StandardCharsets.ISO_8859_1));
         assertThat(properties.position()).isEqualTo(before);
         return found;
     }

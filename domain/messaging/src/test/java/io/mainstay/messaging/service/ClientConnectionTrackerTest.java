@@ -20,7 +20,8 @@ class ClientConnectionTrackerTest {
 
     private final TopologyFixture machines = new TopologyFixture(1);
     private final ClientConnectionTracker clients =
-            new ClientConnectionTracker(machines::view, new io.mainstay.messaging.api.TrafficCounters());
+            new ClientConnectionTracker(
+                    machines::view, new io.mainstay.messaging.api.TrafficCounters());
     private final List<String> closed = new ArrayList<>();
 
     private final class Connection implements ClientConnection {

@@ -122,7 +122,11 @@ class LeaderChangeTest {
     }
 
     /// Publishes on one node and consumes on another during a disruption.
-    private void publishAndConsumeDuring(String name, MessagingTestNode publishing, MessagingTestNode consuming, Disruption event)
+    private void publishAndConsumeDuring(
+            String name,
+            MessagingTestNode publishing,
+            MessagingTestNode consuming,
+            Disruption event)
             throws Exception {
         received.clear();
         leftUnacked.clear();
@@ -142,7 +146,8 @@ class LeaderChangeTest {
             eventLoop.execute(() -> publish(publisher, queue, number));
             if (i % 100 == 99) {
                 int enough = i / 2;
-                await().atMost(TIMEOUT).until(() -> received.size() > enough || !problems.isEmpty());
+                await().atMost(TIMEOUT)
+                        .until(() -> received.size() > enough || !problems.isEmpty());
                 event.happens(i / 100);
             }
         }

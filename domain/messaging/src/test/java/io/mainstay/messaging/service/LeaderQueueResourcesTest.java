@@ -175,7 +175,8 @@ class LeaderQueueResourcesTest {
         }
 
         @Override
-        public void onRejected(QueueConsumer consumer, TopologyOutcome.Reason reason, String message) {
+        public void onRejected(
+                QueueConsumer consumer, TopologyOutcome.Reason reason, String message) {
             subscribed.completeExceptionally(new AssertionError(message));
         }
 
@@ -200,7 +201,8 @@ class LeaderQueueResourcesTest {
         }
     }
 
-    private RetainingConsumer consume(QueueView queue, int prefetch, int priority) throws Exception {
+    private RetainingConsumer consume(QueueView queue, int prefetch, int priority)
+            throws Exception {
         RetainingConsumer taking = new RetainingConsumer();
         ConsumerSpec spec =
                 new ConsumerSpec(
@@ -282,7 +284,8 @@ class LeaderQueueResourcesTest {
         assertThat(pending).isGreaterThan(50_000);
         syncPermit.release();
         assertThat(response.get(60, TimeUnit.SECONDS)).isEqualTo(PublishOutcome.CONFIRMED);
-        assertThat(this.<Long>callOnEventLoop(result -> result.accept(session.pendingBytes()))).isZero();
+        assertThat(this.<Long>callOnEventLoop(result -> result.accept(session.pendingBytes())))
+                .isZero();
     }
 
     /// One exchange may have a bound queue for every client.

@@ -40,7 +40,8 @@ class MessageCountAccumulatorTest {
     @Test
     void messagesOfADeletedQueueStayCounted(@TempDir Path directory) throws Exception {
         try (SingleNodeMessaging broker =
-                new SingleNodeMessaging(directory, Duration.ofMinutes(30), UnaryOperator.identity())) {
+                new SingleNodeMessaging(
+                        directory, Duration.ofMinutes(30), UnaryOperator.identity())) {
             QueueSession session = broker.messaging.openSession(eventLoop, "test");
             for (int i = 1; i <= 5; i++) {
                 QueueView queue = broker.declare("reply" + i, false, Map.of());
@@ -51,7 +52,8 @@ class MessageCountAccumulatorTest {
                         });
                 GetOutcome got = callOnEventLoop(result -> session.get(queue, true, result));
                 assertThat(got).isInstanceOf(GetOutcome.Fetched.class);
-                CountOutcome gone = callOnEventLoop(result -> session.delete(queue, false, false, result));
+                CountOutcome gone =
+                        callOnEventLoop(result -> session.delete(queue, false, false, result));
                 assertThat(gone).isEqualTo(new CountOutcome.Done(0));
                 assertThat(broker.messaging.counts().get(QueueView.Type.CLASSIC))
                         .isEqualTo(new MessageCounts(i, i, i, 0, 0, 0, 0, i, 0));

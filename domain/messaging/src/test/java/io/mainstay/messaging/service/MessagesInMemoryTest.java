@@ -129,7 +129,8 @@ class MessagesInMemoryTest {
                                 : "");
     }
 
-    private static PublishOutcome awaitOutcome(CompletableFuture<PublishOutcome> pendingOutcome) throws Exception {
+    private static PublishOutcome awaitOutcome(CompletableFuture<PublishOutcome> pendingOutcome)
+            throws Exception {
         return pendingOutcome.get(60, TimeUnit.SECONDS);
     }
 
@@ -139,12 +140,14 @@ class MessagesInMemoryTest {
         assertThat(nonDurable.group()).isEqualTo(SingleNodeMessaging.MEMORY_GROUP);
         syncPermit.acquire();
         for (boolean persistent : new boolean[] {true, false}) {
-            assertThat(awaitOutcome(publish("m", persistent, nonDurable))).isEqualTo(PublishOutcome.CONFIRMED);
+            assertThat(awaitOutcome(publish("m", persistent, nonDurable)))
+                    .isEqualTo(PublishOutcome.CONFIRMED);
             assertThat(take(nonDurable)).isEqualTo("m");
         }
         // This also holds for a message that is larger than one command.
         String large = "x".repeat(2 << 20);
-        assertThat(awaitOutcome(publish(large, false, nonDurable))).isEqualTo(PublishOutcome.CONFIRMED);
+        assertThat(awaitOutcome(publish(large, false, nonDurable)))
+                .isEqualTo(PublishOutcome.CONFIRMED);
         assertThat(take(nonDurable)).isEqualTo(large);
         syncPermit.release();
     }
@@ -156,7 +159,8 @@ class MessagesInMemoryTest {
         awaitOutcome(publish("first", true, durable));
         assertThat(take(durable)).isEqualTo("first");
         syncPermit.acquire();
-        assertThat(awaitOutcome(publish("second", false, durable))).isEqualTo(PublishOutcome.CONFIRMED);
+        assertThat(awaitOutcome(publish("second", false, durable)))
+                .isEqualTo(PublishOutcome.CONFIRMED);
         assertThat(take(durable)).isEqualTo("second");
         syncPermit.release();
     }
@@ -174,7 +178,8 @@ class MessagesInMemoryTest {
         CompletableFuture<PublishOutcome> replicated = publish("m", false, quorum);
         CompletableFuture<PublishOutcome> both = publish("m", true, nonDurable, durable);
         // Once this message is confirmed, the journal has received all earlier ones.
-        assertThat(awaitOutcome(publish("n", true, nonDurable))).isEqualTo(PublishOutcome.CONFIRMED);
+        assertThat(awaitOutcome(publish("n", true, nonDurable)))
+                .isEqualTo(PublishOutcome.CONFIRMED);
         assertThat(take(nonDurable)).isEqualTo("m");
         assertThat(take(nonDurable)).isEqualTo("n");
         // A get for these messages waits for the sync too.
@@ -218,10 +223,15 @@ class MessagesInMemoryTest {
         CompletableFuture<Boolean> committed = new CompletableFuture<>();
         Transaction transaction =
                 new Transaction(
-                        List.of(new Transaction.PendingPublish(message("n", true), List.of(nonDurable))),
+                        List.of(
+                                new Transaction.PendingPublish(
+                                        message("n", true), List.of(nonDurable))),
                         List.of(
                                 new Transaction.PendingSettlement(
-                                        nonDurable, null, got.delivery().sequence(), Settlement.ACK)));
+                                        nonDurable,
+                                        null,
+                                        got.delivery().sequence(),
+                                        Settlement.ACK)));
         eventLoop.execute(() -> session.commit(transaction, committed::complete));
         assertThat(committed.get(60, TimeUnit.SECONDS)).isTrue();
         assertThat(take(nonDurable)).isEqualTo("n");

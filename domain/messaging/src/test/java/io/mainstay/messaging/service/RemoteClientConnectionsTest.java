@@ -80,7 +80,8 @@ class RemoteClientConnectionsTest {
         }
     }
 
-    private record FakeConnections(List<ClientConnection> connections) implements ClientConnections {
+    private record FakeConnections(List<ClientConnection> connections)
+            implements ClientConnections {
         @Override
         public void onOpened(ClientConnection connection) {
             connections.add(connection);
@@ -142,7 +143,8 @@ class RemoteClientConnectionsTest {
     void remoteConnectionsAreReportedUnchanged() {
         clients(2, peerConnections);
         FakeConnection known =
-                new FakeConnection("2.1", List.of(channel(1, List.of(CONSUMER)), channel(7, List.of())));
+                new FakeConnection(
+                        "2.1", List.of(channel(1, List.of(CONSUMER)), channel(7, List.of())));
         peerConnections.onOpened(known);
         ClientConnection seen = fetchRemote().getFirst();
         assertThat(seen.id()).isEqualTo("2.1");
@@ -159,9 +161,13 @@ class RemoteClientConnectionsTest {
     void thousandsOfConnectionsArePaged() {
         clients(2, peerConnections);
         for (int i = 0; i < 5_000; i++) {
-            peerConnections.onOpened(new FakeConnection("2." + i, List.of(channel(1, List.of(CONSUMER)))));
+            peerConnections.onOpened(
+                    new FakeConnection("2." + i, List.of(channel(1, List.of(CONSUMER)))));
         }
-        assertThat(fetchRemote()).extracting(ClientConnection::id).hasSize(5_000).doesNotHaveDuplicates();
+        assertThat(fetchRemote())
+                .extracting(ClientConnection::id)
+                .hasSize(5_000)
+                .doesNotHaveDuplicates();
     }
 
     @Test

@@ -78,7 +78,10 @@ final class RemoteMessagingFixture implements QueueGroupAccess, AutoCloseable {
                         Set::of,
                         TIMEOUT,
                         broker.platform);
-        ticker = broker.platform.threads().every("far-ticker", Duration.ofMillis(10), remoteQueues::tick);
+        ticker =
+                broker.platform
+                        .threads()
+                        .every("far-ticker", Duration.ofMillis(10), remoteQueues::tick);
         leaderLink.connect(Map.of(CLIENT_NODE, addressHere));
         clientLink.connect(Map.of(LEADER_NODE, leaderAddress));
     }

@@ -101,7 +101,9 @@ class RemoteQueuesTest {
     }
 
     private QueueStats stats() throws Exception {
-        return callOnEventLoop(result -> session.inspect(queue, result, refused -> result.accept(QueueStats.NONE)));
+        return callOnEventLoop(
+                result ->
+                        session.inspect(queue, result, refused -> result.accept(QueueStats.NONE)));
     }
 
     private static long number(Delivery delivery) {
@@ -140,11 +142,13 @@ class RemoteQueuesTest {
         public void onAckTimeout(QueueConsumer consumer, long sequence, long timeoutMs) {}
     }
 
-    private QueueConsumer consume(RecordingListener inbox, boolean autoAck, int prefetch) throws Exception {
+    private QueueConsumer consume(RecordingListener inbox, boolean autoAck, int prefetch)
+            throws Exception {
         return consume(inbox, autoAck, prefetch, false);
     }
 
-    private QueueConsumer consume(RecordingListener inbox, boolean autoAck, int prefetch, boolean exclusive)
+    private QueueConsumer consume(
+            RecordingListener inbox, boolean autoAck, int prefetch, boolean exclusive)
             throws Exception {
         return callOnEventLoop(
                 result ->
@@ -207,7 +211,8 @@ class RemoteQueuesTest {
                                 new PendingPublish(message(2, 100), List.of(queue)),
                                 new PendingPublish(message(3, 2 << 20), List.of(queue))),
                         List.of(new PendingSettlement(queue, null, sequence, Settlement.ACK)));
-        assertThat(this.<Boolean>callOnEventLoop(result -> session.commit(transaction, result))).isTrue();
+        assertThat(this.<Boolean>callOnEventLoop(result -> session.commit(transaction, result)))
+                .isTrue();
         assertThat(stats().ready()).isEqualTo(2);
         assertThat(stats().unacked()).isZero();
     }
@@ -236,7 +241,9 @@ class RemoteQueuesTest {
         remote.connect();
         assertThat(outcome.get(60, TimeUnit.SECONDS)).isEqualTo(PublishOutcome.CONFIRMED);
         await().atMost(TIMEOUT).until(() -> inbox.deliveries.size() == 3);
-        assertThat(inbox.deliveries).extracting(RemoteQueuesTest::number).containsExactly(1L, 2L, 3L);
+        assertThat(inbox.deliveries)
+                .extracting(RemoteQueuesTest::number)
+                .containsExactly(1L, 2L, 3L);
         // The third message may have been sent on the closed connection. It is then redelivered and
         // marked as such.
         assertThat(inbox.deliveries.subList(0, 2)).noneMatch(Delivery::redelivered);
@@ -291,7 +298,9 @@ class RemoteQueuesTest {
         publish(3, 100);
         publish(4, 100);
         await().atMost(TIMEOUT).until(() -> inbox.deliveries.size() == 3);
-        assertThat(inbox.deliveries).extracting(RemoteQueuesTest::number).containsExactly(2L, 3L, 4L);
+        assertThat(inbox.deliveries)
+                .extracting(RemoteQueuesTest::number)
+                .containsExactly(2L, 3L, 4L);
         assertThat(inbox.events).containsExactly("subscribed");
     }
 

@@ -47,7 +47,10 @@ class StartupChangeRetrierTest {
     @Test
     void retriesStopOnTimeoutOrPermanentRejection() {
         outcomes.addAll(List.of(NO_LEADER, new Done(null, true)));
-        assertThatThrownBy(() -> StartupChangeRetrier.applyWithRetry(this::next, Duration.ZERO, () -> false, clock))
+        assertThatThrownBy(
+                        () ->
+                                StartupChangeRetrier.applyWithRetry(
+                                        this::next, Duration.ZERO, () -> false, clock))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("no leader");
         outcomes.clear();

@@ -2,12 +2,12 @@ package io.mainstay.messaging.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
-import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.kernel.group.Proposal;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 
 import org.junit.jupiter.api.Test;
@@ -144,7 +144,9 @@ class TopologyReadBarrierTest {
     void failedReadIsRetried() {
         barrier.onLeadershipGained(3);
         meta.readable.remove();
-        meta.unreadable.remove().accept(new ProposalOutcome.Rejected(ProposalOutcome.Reason.UNAVAILABLE, "away"));
+        meta.unreadable
+                .remove()
+                .accept(new ProposalOutcome.Rejected(ProposalOutcome.Reason.UNAVAILABLE, "away"));
         assertThat(meta.readable).isEmpty();
         barrier.tick();
         meta.readable.remove().run();

@@ -87,7 +87,8 @@ class TransactionsBetweenNodesTest {
             CompletableFuture<QueueView> declared = here.declareAsync(name, FieldTable.EMPTY);
             QueueView queue = here.awaitQueue(name);
             Transaction transaction = new Transaction(List.of(published(queue, i)), List.of());
-            assertThat(this.<Boolean>callOnEventLoop(result -> session.commit(transaction, result))).isTrue();
+            assertThat(this.<Boolean>callOnEventLoop(result -> session.commit(transaction, result)))
+                    .isTrue();
             GetOutcome got = callOnEventLoop(result -> session.get(queue, true, result));
             if (!(got instanceof GetOutcome.Fetched)) {
                 empty.add(name);
@@ -163,7 +164,8 @@ class TransactionsBetweenNodesTest {
         for (int i = 0; i < 20; i++) {
             QueueSession session = here.messaging.openSession(eventLoop, "client-" + i);
             Transaction first = new Transaction(List.of(published(queue, i)), List.of());
-            assertThat(this.<Boolean>callOnEventLoop(result -> session.commit(first, result))).isTrue();
+            assertThat(this.<Boolean>callOnEventLoop(result -> session.commit(first, result)))
+                    .isTrue();
             all.add(new RepublishingClient(session, queue, problems));
         }
         all.forEach(one -> eventLoop.execute(one::take));

@@ -93,7 +93,8 @@ class TopicRecordMapperTest {
 
         StoredMessage message = TopicRecordMapper.toMessage("orders", deletion);
         Entry again =
-                TopicRecordMapper.toRecord(message("", "orders", properties(message), new byte[0]), NOW);
+                TopicRecordMapper.toRecord(
+                        message("", "orders", properties(message), new byte[0]), NOW);
 
         assertThat(message.bodyBytes()).isZero();
         assertThat(again.key()).isEqualTo(bytes("k"));

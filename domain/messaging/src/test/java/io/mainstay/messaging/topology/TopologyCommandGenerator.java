@@ -25,9 +25,9 @@ import io.mainstay.messaging.api.VhostLimit;
 import io.mainstay.messaging.api.VhostProfile;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.topology.command.TopologyCommand;
+import io.mainstay.messaging.topology.command.TopologyCommand.ApplyChange;
 import io.mainstay.messaging.topology.command.TopologyCommand.Boot;
 import io.mainstay.messaging.topology.command.TopologyCommand.ConnectionClosed;
-import io.mainstay.messaging.topology.command.TopologyCommand.ApplyChange;
 
 import java.util.List;
 import java.util.Map;

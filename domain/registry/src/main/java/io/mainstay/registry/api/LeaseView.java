@@ -7,4 +7,8 @@ package io.mainstay.registry.api;
 /// @param suspendReason why its eviction is suspended; empty if it is not
 /// @param heartbeats heartbeats received since the node became leader
 public record LeaseView(
-        InstanceKey key, long lastHeartbeatAgeMs, long remainingMs, String suspendReason, long heartbeats) {}
+        InstanceKey key,
+        long lastHeartbeatAgeMs,
+        long remainingMs,
+        String suspendReason,
+        long heartbeats) {}

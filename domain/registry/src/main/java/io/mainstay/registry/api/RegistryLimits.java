@@ -44,16 +44,26 @@ public record RegistryLimits(int maxInstances, int maxNamespaces) {
     public static @Nullable String validate(InstanceRegistration r) {
         String error = validate(r.key());
         error = error != null ? error : validateString("holder", r.holder(), MAX_ID_CHARS, false);
-        error = error != null ? error : validateString("host name", r.host(), MAX_NAME_CHARS, false);
-        error = error != null ? error : validateString("IP address", r.ip(), MAX_NAME_CHARS, false);
-        error = error != null ? error : validateString("virtual address", r.vip(), MAX_ID_CHARS, false);
         error =
                 error != null
                         ? error
-                        : validateString("secure virtual address", r.secureVip(), MAX_ID_CHARS, false);
+                        : validateString("host name", r.host(), MAX_NAME_CHARS, false);
+        error = error != null ? error : validateString("IP address", r.ip(), MAX_NAME_CHARS, false);
+        error =
+                error != null
+                        ? error
+                        : validateString("virtual address", r.vip(), MAX_ID_CHARS, false);
+        error =
+                error != null
+                        ? error
+                        : validateString(
+                                "secure virtual address", r.secureVip(), MAX_ID_CHARS, false);
         error = error != null ? error : validateString("zone", r.zone(), MAX_NAME_CHARS, false);
         error = error != null ? error : validateRange("port", r.port().number(), 0, 65_535);
-        error = error != null ? error : validateRange("secure port", r.securePort().number(), 0, 65_535);
+        error =
+                error != null
+                        ? error
+                        : validateRange("secure port", r.securePort().number(), 0, 65_535);
         error = error != null ? error : validateWeight(r.weight());
         int intervalMs = r.lease().intervalMs();
         error =
@@ -85,8 +95,13 @@ public record RegistryLimits(int maxInstances, int maxNamespaces) {
     /// Returns an error message, or `null` if the key is valid.
     public static @Nullable String validate(InstanceKey key) {
         String error = validateString("namespace", key.namespace(), MAX_NAME_CHARS, true);
-        error = error != null ? error : validateString("service name", key.service(), MAX_NAME_CHARS, true);
-        return error != null ? error : validateString("instance id", key.instanceId(), MAX_ID_CHARS, true);
+        error =
+                error != null
+                        ? error
+                        : validateString("service name", key.service(), MAX_NAME_CHARS, true);
+        return error != null
+                ? error
+                : validateString("instance id", key.instanceId(), MAX_ID_CHARS, true);
     }
 
     /// Returns an error message, or `null` if the map is valid. `field` names the map in the
@@ -143,7 +158,8 @@ public record RegistryLimits(int maxInstances, int maxNamespaces) {
                 : text.getBytes(StandardCharsets.UTF_8).length;
     }
 
-    private static @Nullable String validateString(String field, String value, int maxChars, boolean required) {
+    private static @Nullable String validateString(
+            String field, String value, int maxChars, boolean required) {
         if (required && value.isBlank()) {
             return "The %s is empty.".formatted(field);
         }
@@ -151,7 +167,9 @@ public record RegistryLimits(int maxInstances, int maxNamespaces) {
             return "The %s has %d characters; at most %d are allowed."
                     .formatted(field, value.length(), maxChars);
         }
-        return hasControlChar(value) ? "The %s contains a control character.".formatted(field) : null;
+        return hasControlChar(value)
+                ? "The %s contains a control character.".formatted(field)
+                : null;
     }
 
     private static boolean hasControlChar(String value) {

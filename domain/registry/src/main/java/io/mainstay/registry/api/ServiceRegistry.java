@@ -13,7 +13,8 @@ import java.util.function.Consumer;
 /// thread.
 public interface ServiceRegistry {
 
-    void register(InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done);
+    void register(
+            InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done);
 
     /// Registers an instance on behalf of another client, whose origin is unknown.
     default void register(InstanceRegistration registration, Consumer<ChangeOutcome> done) {
@@ -28,7 +29,8 @@ public interface ServiceRegistry {
 
     /// Removes the override and sets the owner's status to `declared`. Has no effect if there is no
     /// override.
-    void clearOverride(InstanceKey key, ServiceInstanceStatus declared, Consumer<ChangeOutcome> done);
+    void clearOverride(
+            InstanceKey key, ServiceInstanceStatus declared, Consumer<ChangeOutcome> done);
 
     /// Sets an operator's weight, which is kept when the owner registers again.
     ///

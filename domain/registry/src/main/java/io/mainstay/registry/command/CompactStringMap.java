@@ -18,7 +18,8 @@ import java.util.TreeMap;
 ///
 /// An entry takes 8 bytes instead of the 40 of a tree. That matters because a registry holds a
 /// dozen entries for each of many thousands of instances.
-final class CompactStringMap extends AbstractMap<String, String> implements SortedMap<String, String> {
+final class CompactStringMap extends AbstractMap<String, String>
+        implements SortedMap<String, String> {
     private final String[] keysAndValues;
 
     private CompactStringMap(String[] keysAndValues) {

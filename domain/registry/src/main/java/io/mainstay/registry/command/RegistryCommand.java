@@ -1,8 +1,8 @@
 package io.mainstay.registry.command;
 
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 
 import java.util.SortedMap;
 
@@ -23,7 +23,8 @@ public sealed interface RegistryCommand {
 
     record Override(InstanceKey key, ServiceInstanceStatus status) implements RegistryCommand {}
 
-    record ClearOverride(InstanceKey key, ServiceInstanceStatus declared) implements RegistryCommand {}
+    record ClearOverride(InstanceKey key, ServiceInstanceStatus declared)
+            implements RegistryCommand {}
 
     /// @param weight an operator's weight, or
     ///     [io.mainstay.registry.api.ServiceRegistry#OWNER_WEIGHT]

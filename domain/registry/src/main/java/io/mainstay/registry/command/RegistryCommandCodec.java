@@ -1,19 +1,19 @@
 package io.mainstay.registry.command;
 
 import io.mainstay.common.Check;
-import io.mainstay.registry.api.RegisteredInstance.Endpoint;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
-import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.RegisteredInstance.Endpoint;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.command.RegistryCommand.Cancel;
 import io.mainstay.registry.command.RegistryCommand.ClearOverride;
 import io.mainstay.registry.command.RegistryCommand.EnableProtection;
 import io.mainstay.registry.command.RegistryCommand.Evict;
 import io.mainstay.registry.command.RegistryCommand.Override;
+import io.mainstay.registry.command.RegistryCommand.OverrideWeight;
 import io.mainstay.registry.command.RegistryCommand.PutMetadata;
 import io.mainstay.registry.command.RegistryCommand.Register;
-import io.mainstay.registry.command.RegistryCommand.OverrideWeight;
 
 import java.nio.ByteBuffer;
 import java.util.SortedMap;
@@ -74,7 +74,9 @@ public final class RegistryCommandCodec {
                     case PUT_METADATA -> new PutMetadata(in.key(), in.map());
                     case OVERRIDE_WEIGHT -> new OverrideWeight(in.key(), (int) in.number() - 1);
                     case ENABLE_PROTECTION -> new EnableProtection(in.flag());
-                    default -> throw new Check.InvariantViolation("Unknown registry command kind " + kind);
+                    default ->
+                            throw new Check.InvariantViolation(
+                                    "Unknown registry command kind " + kind);
                 };
         Check.that(!in.hasMore(), "Trailing bytes after registry command of kind %d", kind);
         return command;

@@ -1,10 +1,10 @@
 package io.mainstay.registry.command;
 
 import io.mainstay.common.FieldReader;
-import io.mainstay.registry.api.RegisteredInstance.Endpoint;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.RegisteredInstance.Endpoint;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 
 import org.jspecify.annotations.Nullable;
 

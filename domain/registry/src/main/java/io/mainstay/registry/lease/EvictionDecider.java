@@ -1,7 +1,7 @@
 package io.mainstay.registry.lease;
 
-import io.mainstay.registry.lease.LeaseTable.ServiceLeases;
 import io.mainstay.registry.lease.InstanceProbe.ProbeResult;
+import io.mainstay.registry.lease.LeaseTable.ServiceLeases;
 import io.mainstay.registry.lease.ServiceLeaseTracker.ExpiredLease;
 import io.mainstay.registry.state.ServiceName;
 
@@ -139,7 +139,9 @@ public final class EvictionDecider {
         List<HostLiveness> hosts =
                 maySuspend || enabled && suspendedElsewhere ? hosts(now, services) : List.of();
         Set<String> deadHosts =
-                maySuspend && counts.hasNewExpiry() ? confirmDeadHosts(now, services, hosts) : Set.of();
+                maySuspend && counts.hasNewExpiry()
+                        ? confirmDeadHosts(now, services, hosts)
+                        : Set.of();
         if (!deadHosts.isEmpty()) {
             counts = count(now, services);
         }
@@ -179,7 +181,8 @@ public final class EvictionDecider {
         boolean hasNewExpiry = false;
         Set<ServiceName> present = new HashSet<>();
         for (ServiceLeases service : services) {
-            ServiceLeaseTracker tracker = trackers.computeIfAbsent(service.name(), _ -> new ServiceLeaseTracker());
+            ServiceLeaseTracker tracker =
+                    trackers.computeIfAbsent(service.name(), _ -> new ServiceLeaseTracker());
             tracker.count(now, service, peers, config);
             present.add(service.name());
             expected += tracker.expected;
@@ -196,7 +199,10 @@ public final class EvictionDecider {
         return globalAlarm.isTripped()
                 || exceedsThreshold(counts)
                 || trackers.values().stream()
-                        .anyMatch(tracker -> tracker.alarm.isTripped() || exceedsThreshold(tracker, counts));
+                        .anyMatch(
+                                tracker ->
+                                        tracker.alarm.isTripped()
+                                                || exceedsThreshold(tracker, counts));
     }
 
     private boolean exceedsThreshold(Counts counts) {
@@ -205,7 +211,8 @@ public final class EvictionDecider {
     }
 
     private boolean exceedsThreshold(ServiceLeaseTracker tracker, Counts counts) {
-        int otherServicesWithMissing = counts.all().servicesWithMissing() - (tracker.missing > 0 ? 1 : 0);
+        int otherServicesWithMissing =
+                counts.all().servicesWithMissing() - (tracker.missing > 0 ? 1 : 0);
         boolean ratioExceeded =
                 tracker.expected >= config.serviceMin()
                         && tracker.missing > config.serviceRatio() * tracker.expected;
@@ -284,7 +291,12 @@ public final class EvictionDecider {
             return;
         }
         globalAlarm.update(
-                now, exceedsThreshold(counts), counts.hasNewExpiry(), counts.expected(), counts.missing(), config);
+                now,
+                exceedsThreshold(counts),
+                counts.hasNewExpiry(),
+                counts.expected(),
+                counts.missing(),
+                config);
         for (ServiceLeaseTracker tracker : trackers.values()) {
             tracker.alarm.update(
                     now,
@@ -310,7 +322,9 @@ public final class EvictionDecider {
                     String suspendReason =
                             local.tripped()
                                     ? local.explanation()
-                                    : globalAlarm.isTripped() ? scopes.getFirst().explanation() : "";
+                                    : globalAlarm.isTripped()
+                                            ? scopes.getFirst().explanation()
+                                            : "";
                     decide(now, tracker, suspendReason, evictions, probes);
                 });
         return new Actions(evictions, probes, scopes);
@@ -360,6 +374,7 @@ public final class EvictionDecider {
                                         config.clearAfterMs() / 1000,
                                         config.maxSuspendMs() / 1000)
                         : "";
-        return new Scope(name, alarm.isTripped(), expected, missing, alarm.trippedAt(), explanation);
+        return new Scope(
+                name, alarm.isTripped(), expected, missing, alarm.trippedAt(), explanation);
     }
 }

@@ -89,7 +89,10 @@ public final class EvictionLogAggregator {
                     if (!suspended.containsKey(name)) {
                         newlySuspended.add(
                                 "%s (%d of %d missing)"
-                                        .formatted(displayName(name), scope.missing(), scope.expected()));
+                                        .formatted(
+                                                displayName(name),
+                                                scope.missing(),
+                                                scope.expected()));
                     }
                 });
         suspended.forEach(
@@ -153,7 +156,8 @@ public final class EvictionLogAggregator {
         }
         int count = evicted.values().stream().mapToInt(Integer::intValue).sum();
         if (count == 1) {
-            lines.add(new Line(false, "Lease of " + lastEvicted + " expired; evicting the instance"));
+            lines.add(
+                    new Line(false, "Lease of " + lastEvicted + " expired; evicting the instance"));
         } else if (count > 1) {
             lines.add(
                     new Line(
@@ -167,7 +171,8 @@ public final class EvictionLogAggregator {
                                                                     entry ->
                                                                             entry.getKey()
                                                                                     + " ("
-                                                                                    + entry.getValue()
+                                                                                    + entry
+                                                                                            .getValue()
                                                                                     + ")")
                                                             .toList()))));
         }
@@ -186,6 +191,8 @@ public final class EvictionLogAggregator {
 
     private static String abbreviate(Collection<String> names) {
         String first = names.stream().limit(MAX_NAMES_PER_LINE).collect(Collectors.joining(", "));
-        return names.size() <= MAX_NAMES_PER_LINE ? first : first + " and " + (names.size() - MAX_NAMES_PER_LINE) + " more";
+        return names.size() <= MAX_NAMES_PER_LINE
+                ? first
+                : first + " and " + (names.size() - MAX_NAMES_PER_LINE) + " more";
     }
 }

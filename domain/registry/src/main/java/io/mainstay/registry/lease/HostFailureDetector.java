@@ -36,8 +36,11 @@ public final class HostFailureDetector {
                         .sorted(Comparator.comparingLong(HostLiveness::lastHeartbeatNanos))
                         .toList();
         if (unresponsive.isEmpty()) {
-            List<HostLiveness> partlyMissing = hosts.stream().filter(host -> host.missing() > 0).toList();
-            return failedTogether(partlyMissing, Long.MIN_VALUE, hosts, maxFailures) ? names(partlyMissing) : Set.of();
+            List<HostLiveness> partlyMissing =
+                    hosts.stream().filter(host -> host.missing() > 0).toList();
+            return failedTogether(partlyMissing, Long.MIN_VALUE, hosts, maxFailures)
+                    ? names(partlyMissing)
+                    : Set.of();
         }
         Set<String> dead = new HashSet<>();
         for (int from = 0, to; from < unresponsive.size(); from = to) {
@@ -49,7 +52,8 @@ public final class HostFailureDetector {
                 missed = Math.max(missed, unresponsive.get(to).missedNanos());
             }
             List<HostLiveness> together = unresponsive.subList(from, to);
-            if (failedTogether(together, together.getFirst().lastHeartbeatNanos(), hosts, maxFailures)) {
+            if (failedTogether(
+                    together, together.getFirst().lastHeartbeatNanos(), hosts, maxFailures)) {
                 dead.addAll(names(together));
             }
         }
@@ -60,7 +64,10 @@ public final class HostFailureDetector {
     /// @param lastHeartbeatNanos the earliest of their last heartbeats; a host that was lost before
     ///     then is a separate failure
     private static boolean failedTogether(
-            List<HostLiveness> candidates, long lastHeartbeatNanos, Collection<HostLiveness> hosts, int maxFailures) {
+            List<HostLiveness> candidates,
+            long lastHeartbeatNanos,
+            Collection<HostLiveness> hosts,
+            int maxFailures) {
         long missed = candidates.stream().mapToLong(HostLiveness::missedNanos).max().orElse(0);
         int witnesses = 0;
         int suspects = candidates.size();

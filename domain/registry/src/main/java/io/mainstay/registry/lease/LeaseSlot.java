@@ -1,10 +1,10 @@
 package io.mainstay.registry.lease;
 
-import io.mainstay.registry.api.LeaseHolder;
-import io.mainstay.registry.api.RegisteredInstance;
-import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.LeaseHolder;
+import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.lease.InstanceProbe.ProbeResult;
 
 import java.lang.invoke.MethodHandles;

@@ -1,7 +1,7 @@
 package io.mainstay.registry.lease;
 
-import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegistryView.Kind;
 import io.mainstay.registry.state.AppliedChanges;
 import io.mainstay.registry.state.ServiceName;

@@ -23,7 +23,10 @@ final class PeerClockConverter {
         long extraDelay = arrivedNanos - sentNanos - offsetNanos;
         long elapsed = Math.max(0, arrivedNanos - lastArrival);
         lastArrival = arrivedNanos;
-        offsetNanos += extraDelay > CLOCK_JUMP_NANOS ? extraDelay : Math.min(extraDelay, elapsed / DRIFT_DIVISOR);
+        offsetNanos +=
+                extraDelay > CLOCK_JUMP_NANOS
+                        ? extraDelay
+                        : Math.min(extraDelay, elapsed / DRIFT_DIVISOR);
         return sentNanos + offsetNanos;
     }
 }

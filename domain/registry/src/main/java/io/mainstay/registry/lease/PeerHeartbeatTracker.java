@@ -33,7 +33,11 @@ public final class PeerHeartbeatTracker {
     /// @param completeAt time of its last complete batch, which left no heartbeat queued
     /// @param completeBatches number of complete batches
     private record PeerState(
-            long lastBatchAt, long completeAt, long completeBatches, LeaseCounts counts, List<HostLiveness> hosts) {}
+            long lastBatchAt,
+            long completeAt,
+            long completeBatches,
+            LeaseCounts counts,
+            List<HostLiveness> hosts) {}
 
     /// Converts the send time of a batch to this node's clock.
     ///
@@ -61,7 +65,8 @@ public final class PeerHeartbeatTracker {
                 node,
                 complete
                         ? new PeerState(now, sentAt, before.completeBatches() + 1, counts, hosts)
-                        : new PeerState(now, before.completeAt(), before.completeBatches(), counts, hosts));
+                        : new PeerState(
+                                now, before.completeAt(), before.completeBatches(), counts, hosts));
     }
 
     /// Returns the number of complete batches per node, for [#haveReportedSince].

@@ -1,7 +1,7 @@
 package io.mainstay.registry.lease;
 
-import io.mainstay.registry.api.LeaseHolder;
 import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.LeaseHolder;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;

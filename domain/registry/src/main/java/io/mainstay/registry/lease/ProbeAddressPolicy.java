@@ -26,7 +26,8 @@ public record ProbeAddressPolicy(List<Network> allowedNetworks, Predicate<InetAd
                 .filter(address -> !isForbidden(address))
                 .filter(
                         address ->
-                                allowedNetworks.stream().anyMatch(network -> network.contains(address))
+                                allowedNetworks.stream()
+                                                .anyMatch(network -> network.contains(address))
                                         || parseLiteral(from)
                                                 .filter(source -> isSame(address, source))
                                                 .isPresent());

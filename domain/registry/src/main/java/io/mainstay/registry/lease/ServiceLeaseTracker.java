@@ -23,7 +23,8 @@ final class ServiceLeaseTracker {
     /// missing instance.
     private final ArrayDeque<Long> unconfirmedEvictions = new ArrayDeque<>();
 
-    void count(long now, ServiceLeases leases, PeerHeartbeatTracker peers, ProtectionConfig config) {
+    void count(
+            long now, ServiceLeases leases, PeerHeartbeatTracker peers, ProtectionConfig config) {
         expired.clear();
         expected = 0;
         missing = 0;
@@ -43,7 +44,8 @@ final class ServiceLeaseTracker {
 
     /// Counts a slot that is not healthy. An instance that is confirmed dead is neither expected
     /// nor missing.
-    private void countSuspect(long now, LeaseSlot slot, long evaluationTime, ProtectionConfig config) {
+    private void countSuspect(
+            long now, LeaseSlot slot, long evaluationTime, ProtectionConfig config) {
         LeaseSlot.State state = slot.inspect(evaluationTime);
         if (state == null) {
             return;
@@ -64,7 +66,8 @@ final class ServiceLeaseTracker {
     }
 
     private void pruneEvictions(long now, ProtectionConfig config) {
-        while (!unconfirmedEvictions.isEmpty() && now - unconfirmedEvictions.getFirst() >= config.clearAfterMs() * NANOS) {
+        while (!unconfirmedEvictions.isEmpty()
+                && now - unconfirmedEvictions.getFirst() >= config.clearAfterMs() * NANOS) {
             unconfirmedEvictions.removeFirst();
         }
     }
@@ -75,6 +78,7 @@ final class ServiceLeaseTracker {
 
     /// Returns whether a lease has expired whose instance is not confirmed dead.
     boolean hasNewExpiry() {
-        return expired.stream().anyMatch(lease -> !lease.slot().isConfirmedDead(lease.seenHeartbeat()));
+        return expired.stream()
+                .anyMatch(lease -> !lease.slot().isConfirmedDead(lease.seenHeartbeat()));
     }
 }

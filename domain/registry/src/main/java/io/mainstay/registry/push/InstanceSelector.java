@@ -21,7 +21,8 @@ import java.util.TreeMap;
 public record InstanceSelector(List<String> zones, SortedMap<String, String> labels) {
 
     /// Matches every instance.
-    public static final InstanceSelector ALL = new InstanceSelector(List.of(), Collections.emptySortedMap());
+    public static final InstanceSelector ALL =
+            new InstanceSelector(List.of(), Collections.emptySortedMap());
 
     public InstanceSelector {
         zones = zones.stream().sorted().distinct().toList();

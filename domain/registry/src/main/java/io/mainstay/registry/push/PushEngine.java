@@ -91,7 +91,10 @@ public final class PushEngine implements AppliedChanges.Sink {
                             existing != null
                                     ? existing
                                     : new ServiceChannel(
-                                            absent, currentView.apply(absent), clock, this::enqueue);
+                                            absent,
+                                            currentView.apply(absent),
+                                            clock,
+                                            this::enqueue);
                     SelectionFeed feed = channel.feed(selector);
                     if (feed != null) {
                         PushSubscription subscription =
@@ -237,7 +240,8 @@ public final class PushEngine implements AppliedChanges.Sink {
     /// @param subscriptions number of matching subscriptions
     /// @param behind number of those that have not been sent the current revision
     /// @param slowest the requested number of subscriptions, longest lag first
-    public record SubscriptionListing(long subscriptions, long behind, List<PushSubscription> slowest) {}
+    public record SubscriptionListing(
+            long subscriptions, long behind, List<PushSubscription> slowest) {}
 
     /// Lists the subscriptions of a namespace.
     ///

@@ -26,6 +26,8 @@ final class PushPacer {
     void onRoundCompleted(long startNanos, long endNanos) {
         hasPushed = true;
         lastRound = startNanos;
-        delayNanos = Math.clamp(DELAY_FACTOR * (endNanos - startNanos), MIN_DELAY_NANOS, MAX_DELAY_NANOS);
+        delayNanos =
+                Math.clamp(
+                        DELAY_FACTOR * (endNanos - startNanos), MIN_DELAY_NANOS, MAX_DELAY_NANOS);
     }
 }

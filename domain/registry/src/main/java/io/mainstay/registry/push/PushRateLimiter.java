@@ -30,8 +30,13 @@ final class PushRateLimiter {
         if (bytesPerSecond == 0) {
             return 0;
         }
-        availableBytes = Math.min(bytesPerSecond * BURST_SECONDS, availableBytes + (now - refilledAt) / NANOS * bytesPerSecond);
+        availableBytes =
+                Math.min(
+                        bytesPerSecond * BURST_SECONDS,
+                        availableBytes + (now - refilledAt) / NANOS * bytesPerSecond);
         refilledAt = now;
-        return availableBytes > 0 ? 0 : (long) Math.ceil((1 - availableBytes) / bytesPerSecond * NANOS);
+        return availableBytes > 0
+                ? 0
+                : (long) Math.ceil((1 - availableBytes) / bytesPerSecond * NANOS);
     }
 }

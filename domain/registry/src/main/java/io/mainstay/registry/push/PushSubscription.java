@@ -111,7 +111,11 @@ public final class PushSubscription implements AutoCloseable {
             revision = delta.toRevision();
             onPushed(current);
         } catch (RuntimeException e) {
-            LOG.warn("Push to {} for service {} failed; closing the subscription", clientName, name(), e);
+            LOG.warn(
+                    "Push to {} for service {} failed; closing the subscription",
+                    clientName,
+                    name(),
+                    e);
             close();
         }
     }

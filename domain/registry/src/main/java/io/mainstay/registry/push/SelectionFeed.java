@@ -101,7 +101,8 @@ final class SelectionFeed {
         refresh();
         advanceTo(knownRevision);
         if (knownRevision == revision) {
-            return deltas.computeIfAbsent(knownRevision, same -> delta(same, 0, List.of(), List.of()));
+            return deltas.computeIfAbsent(
+                    knownRevision, same -> delta(same, 0, List.of(), List.of()));
         }
         boolean retained = rounds.stream().anyMatch(round -> round.fromRevision() == knownRevision);
         return retained ? deltas.computeIfAbsent(knownRevision, this::mergeRounds) : fullUpdate();
@@ -146,7 +147,8 @@ final class SelectionFeed {
         }
     }
 
-    private void recordRound(List<RegisteredInstance> current, List<Change> changes, long changedNanos) {
+    private void recordRound(
+            List<RegisteredInstance> current, List<Change> changes, long changedNanos) {
         rounds.addLast(new Round(revision, changes));
         retainedIds += changes.size();
         int max = Math.max(MAX_RETAINED_IDS, current.size());
@@ -161,7 +163,8 @@ final class SelectionFeed {
     }
 
     /// Compares two lists that are sorted by instance id.
-    private static List<Change> diff(List<RegisteredInstance> old, List<RegisteredInstance> current) {
+    private static List<Change> diff(
+            List<RegisteredInstance> old, List<RegisteredInstance> current) {
         List<Change> changes = new ArrayList<>();
         int index = 0;
         for (RegisteredInstance instance : current) {
@@ -189,7 +192,11 @@ final class SelectionFeed {
         for (Round round : rounds) {
             if (merged > 0 || round.fromRevision() == knownRevision) {
                 merged++;
-                round.changes().forEach(change -> existedById.putIfAbsent(change.id(), change.existedBefore()));
+                round.changes()
+                        .forEach(
+                                change ->
+                                        existedById.putIfAbsent(
+                                                change.id(), change.existedBefore()));
             }
         }
         if (existedById.size() > 1 && existedById.size() > MAX_DELTA_RATIO * selected.size()) {
@@ -209,7 +216,8 @@ final class SelectionFeed {
         return delta(knownRevision, merged, put, removed);
     }
 
-    private ServiceDelta delta(long from, int merged, List<RegisteredInstance> put, List<String> removed) {
+    private ServiceDelta delta(
+            long from, int merged, List<RegisteredInstance> put, List<String> removed) {
         return new ServiceDelta(channel.name(), from, revision, false, merged, put, removed);
     }
 

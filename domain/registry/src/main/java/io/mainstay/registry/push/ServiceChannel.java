@@ -19,7 +19,8 @@ final class ServiceChannel {
     private final ServiceName name;
     private final Clock clock;
     private final Consumer<ServiceChannel> queue;
-    private final ConcurrentHashMap<InstanceSelector, SelectionFeed> feeds = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<InstanceSelector, SelectionFeed> feeds =
+            new ConcurrentHashMap<>();
     private final PushPacer pacer = new PushPacer();
 
     /// Whether the channel is queued for the push thread.
@@ -34,7 +35,10 @@ final class ServiceChannel {
 
     /// @param queue hands the channel to the push thread
     ServiceChannel(
-            ServiceName name, ServiceInstancesView initialView, Clock clock, Consumer<ServiceChannel> queue) {
+            ServiceName name,
+            ServiceInstancesView initialView,
+            Clock clock,
+            Consumer<ServiceChannel> queue) {
         this.name = name;
         this.latest = initialView;
         this.clock = clock;

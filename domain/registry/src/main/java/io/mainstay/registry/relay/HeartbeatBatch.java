@@ -34,7 +34,8 @@ public record HeartbeatBatch(
     /// rounded down.
     ///
     /// @param missedAgeMs -1 if no instance on the host is late
-    public record Host(String name, int missing, long missedAgeMs, boolean late, long heartbeatAgeMs) {}
+    public record Host(
+            String name, int missing, long missedAgeMs, boolean late, long heartbeatAgeMs) {}
 
     /// @param ageMs how long before the batch the heartbeat arrived
     /// @param address its source address, as in [io.mainstay.registry.api.ClientOrigin]

@@ -77,7 +77,9 @@ public final class HeartbeatBatchCodec implements RpcMethod.Codec<HeartbeatBatch
             ends.add(new SessionEnd(in.key(), in.fields.number(), in.text()));
         }
         List<HeartbeatBatch.Host> hosts = new ArrayList<>();
-        for (int remaining = in.fields.hasMore() ? in.fields.count(5) : 0; remaining > 0; remaining--) {
+        for (int remaining = in.fields.hasMore() ? in.fields.count(5) : 0;
+                remaining > 0;
+                remaining--) {
             hosts.add(
                     new HeartbeatBatch.Host(
                             in.fields.text(),
@@ -86,7 +88,8 @@ public final class HeartbeatBatchCodec implements RpcMethod.Codec<HeartbeatBatch
                             in.fields.flag(),
                             in.fields.number()));
         }
-        return new HeartbeatBatch(sentNanos, complete, stalledMs, counts, suspended, heartbeats, ends, hosts);
+        return new HeartbeatBatch(
+                sentNanos, complete, stalledMs, counts, suspended, heartbeats, ends, hosts);
     }
 
     private static final class Writer {

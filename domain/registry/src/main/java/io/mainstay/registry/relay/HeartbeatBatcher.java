@@ -1,7 +1,7 @@
 package io.mainstay.registry.relay;
 
-import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ProtectionView.Scope;
 import io.mainstay.registry.lease.HostLiveness;
 import io.mainstay.registry.lease.LeaseCounts;
@@ -88,7 +88,8 @@ public final class HeartbeatBatcher {
             Set<Integer> nodes,
             ToIntFunction<InstanceKey> leaderOf) {
         queues.keySet().retainAll(nodes);
-        nodes.forEach(node -> queues.computeIfAbsent(node, _ -> new PeerQueue()).stalledMs += stalledMs);
+        nodes.forEach(
+                node -> queues.computeIfAbsent(node, _ -> new PeerQueue()).stalledMs += stalledMs);
         distribute(leaderOf);
         TreeMap<Integer, HeartbeatBatch> batches = new TreeMap<>();
         queues.forEach(
@@ -120,10 +121,14 @@ public final class HeartbeatBatcher {
         }
     }
 
-    private HeartbeatBatch buildBatch(PeerQueue queue, long now, LeaseCounts counts, List<Scope> suspended) {
-        List<Heartbeat> heartbeats = new ArrayList<>(Math.min(MAX_BATCH_ENTRIES, queue.heartbeats.size()));
+    private HeartbeatBatch buildBatch(
+            PeerQueue queue, long now, LeaseCounts counts, List<Scope> suspended) {
+        List<Heartbeat> heartbeats =
+                new ArrayList<>(Math.min(MAX_BATCH_ENTRIES, queue.heartbeats.size()));
         StringSizeCounter stringSizes = new StringSizeCounter();
-        while (!queue.heartbeats.isEmpty() && heartbeats.size() < MAX_BATCH_ENTRIES && stringSizes.sum < MAX_STRING_BYTES) {
+        while (!queue.heartbeats.isEmpty()
+                && heartbeats.size() < MAX_BATCH_ENTRIES
+                && stringSizes.sum < MAX_STRING_BYTES) {
             LeaseSlot slot = queue.heartbeats.remove();
             long last = slot.takeForForwarding();
             if (last == LeaseSlot.EVICTING) {

@@ -27,7 +27,9 @@ public final class LeaseViewsCodec implements RpcMethod.Codec<List<LeaseView>> {
         String suspendReason = "";
         for (LeaseView lease : leases) {
             out.text(lease.key().instanceId());
-            out.number(lease.lastHeartbeatAgeMs()).number(lease.remainingMs()).number(lease.heartbeats());
+            out.number(lease.lastHeartbeatAgeMs())
+                    .number(lease.remainingMs())
+                    .number(lease.heartbeats());
             out.flag(!lease.suspendReason().equals(suspendReason));
             if (!lease.suspendReason().equals(suspendReason)) {
                 suspendReason = lease.suspendReason();

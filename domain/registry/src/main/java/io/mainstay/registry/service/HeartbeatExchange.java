@@ -1,24 +1,24 @@
 package io.mainstay.registry.service;
 
-import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.platform.Clock;
-import io.mainstay.registry.api.LeaseHolder;
-import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.LeaseHolder;
 import io.mainstay.registry.api.ProtectionView.Scope;
+import io.mainstay.registry.lease.EvictionDecider;
 import io.mainstay.registry.lease.HostLiveness;
 import io.mainstay.registry.lease.LeaseCounts;
-import io.mainstay.registry.lease.EvictionDecider;
 import io.mainstay.registry.lease.LeaseSlot;
 import io.mainstay.registry.lease.LeaseTable;
 import io.mainstay.registry.lease.LeaseTable.ServiceLeases;
 import io.mainstay.registry.lease.PeerHeartbeatTracker;
-import io.mainstay.registry.relay.HeartbeatBatcher;
 import io.mainstay.registry.relay.HeartbeatBatch;
 import io.mainstay.registry.relay.HeartbeatBatch.Heartbeat;
 import io.mainstay.registry.relay.HeartbeatBatch.SessionEnd;
 import io.mainstay.registry.relay.HeartbeatBatchCodec;
+import io.mainstay.registry.relay.HeartbeatBatcher;
 import io.mainstay.registry.state.ServiceName;
 
 import java.util.ArrayList;
@@ -140,7 +140,8 @@ final class HeartbeatExchange {
         Set<Integer> others = rpc.transport().others();
         suspendedByNode.keySet().retainAll(others);
         isSingleNode = others.isEmpty();
-        if (isSingleNode || table.services().isEmpty() && now - lastSentAt < IDLE_INTERVAL_MS * NANOS) {
+        if (isSingleNode
+                || table.services().isEmpty() && now - lastSentAt < IDLE_INTERVAL_MS * NANOS) {
             return;
         }
         lastSentAt = now;
@@ -152,7 +153,8 @@ final class HeartbeatExchange {
                                 .map(
                                         host ->
                                                 host.withName(
-                                                        ClientOrigin.relayed(host.host(), selfHolder())
+                                                        ClientOrigin.relayed(
+                                                                        host.host(), selfHolder())
                                                                 .address()))
                                 .toList());
         batcher.nextBatches(
@@ -232,7 +234,8 @@ final class HeartbeatExchange {
             peers.onPeerStall(node, batch.stalledMs() * NANOS, arrived, table.services());
         }
         for (SessionEnd end : batch.sessionEnds()) {
-            sessionEndListener.onSessionEnded(end.key(), end.registration(), new LeaseHolder(node, end.session()));
+            sessionEndListener.onSessionEnded(
+                    end.key(), end.registration(), new LeaseHolder(node, end.session()));
         }
         suspendedByNode.put(node, batch.suspended());
     }

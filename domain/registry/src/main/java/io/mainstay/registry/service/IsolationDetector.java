@@ -88,7 +88,8 @@ final class IsolationDetector {
     }
 
     boolean allowsProvisional(String namespace) {
-        return !consistentNamespaces.contains(namespace) && !consistentNamespaces.contains(ALL_NAMESPACES);
+        return !consistentNamespaces.contains(namespace)
+                && !consistentNamespaces.contains(ALL_NAMESPACES);
     }
 
     Decision decide(int group, InstanceKey key, long now) {

@@ -4,21 +4,21 @@ import io.mainstay.common.Check;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.platform.Clock;
 import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.LeaseHolder;
-import io.mainstay.registry.api.RegisteredInstance;
-import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.LeaseHolder;
 import io.mainstay.registry.api.ProtectionView;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.command.RegistryCommand.Evict;
 import io.mainstay.registry.lease.EvictionDecider;
 import io.mainstay.registry.lease.EvictionLogAggregator;
+import io.mainstay.registry.lease.InstanceProbe;
 import io.mainstay.registry.lease.LeaseSlot;
 import io.mainstay.registry.lease.LeaseTable;
 import io.mainstay.registry.lease.LeaseTable.ServiceLeases;
 import io.mainstay.registry.lease.PeerHeartbeatTracker;
-import io.mainstay.registry.lease.InstanceProbe;
-import io.mainstay.registry.lease.ProtectionConfig;
 import io.mainstay.registry.lease.PendingSessionEvictions;
+import io.mainstay.registry.lease.ProtectionConfig;
 import io.mainstay.registry.state.ServiceName;
 
 import org.jspecify.annotations.Nullable;
@@ -104,7 +104,8 @@ final class LeaseManager {
     /// Records a heartbeat or registration that this node received.
     void onHeartbeat(LeaseSlot slot, ClientOrigin origin) {
         HeartbeatExchange currentExchange = exchange;
-        slot.recordOrigin(origin, currentExchange == null ? 0 : currentExchange.self(), clock.nanoTime());
+        slot.recordOrigin(
+                origin, currentExchange == null ? 0 : currentExchange.self(), clock.nanoTime());
         if (currentExchange != null) {
             currentExchange.onHeartbeat(slot);
         }
@@ -122,11 +123,15 @@ final class LeaseManager {
         boolean isLocalSession = session.node() == 0;
         PendingSessionEvictions.SessionEnd end =
                 new PendingSessionEvictions.SessionEnd(
-                        key, registration, isLocalSession ? new LeaseHolder(self, session.session()) : session);
+                        key,
+                        registration,
+                        isLocalSession ? new LeaseHolder(self, session.session()) : session);
         if (currentExchange == null || currentExchange.isSingleNode()) {
             evictEnded(end);
         } else if (isLocalSession && mayBeStale(key)) {
-            LOG.debug("Session of {} ended right after a heartbeat gap; leaving the eviction to lease expiry", key);
+            LOG.debug(
+                    "Session of {} ended right after a heartbeat gap; leaving the eviction to lease expiry",
+                    key);
         } else if (isLeader(ServiceName.of(key))) {
             events.add(() -> pendingEvictions.add(end));
         } else if (isLocalSession) {
@@ -182,7 +187,11 @@ final class LeaseManager {
             if (groupOf.applyAsInt(service.name()) == group) {
                 service.byInstanceId()
                         .values()
-                        .forEach(slot -> slot.restartLeaseAfterOutage(PeerHeartbeatTracker.PEER_TIMEOUT_MS * 1_000_000, now));
+                        .forEach(
+                                slot ->
+                                        slot.restartLeaseAfterOutage(
+                                                PeerHeartbeatTracker.PEER_TIMEOUT_MS * 1_000_000,
+                                                now));
             }
         }
     }
@@ -260,14 +269,16 @@ final class LeaseManager {
     }
 
     private void startProbe(LeaseSlot slot) {
-        Consumer<InstanceProbe.ProbeResult> onResult = verdict -> events.add(() -> decider.onProbeResult(slot, verdict));
+        Consumer<InstanceProbe.ProbeResult> onResult =
+                verdict -> events.add(() -> decider.onProbeResult(slot, verdict));
         Optional<RegisteredInstance> instance = instances.apply(slot.key());
         if (instance.isEmpty()) {
             onResult.accept(InstanceProbe.ProbeResult.INCONCLUSIVE);
             return;
         }
         RegisteredInstance found = instance.get();
-        RegisteredInstance.Endpoint endpoint = found.port().enabled() ? found.port() : found.securePort();
+        RegisteredInstance.Endpoint endpoint =
+                found.port().enabled() ? found.port() : found.securePort();
         String host = found.ip().isEmpty() ? found.host() : found.ip();
         if (host.isEmpty() || endpoint.number() == 0) {
             onResult.accept(InstanceProbe.ProbeResult.INCONCLUSIVE);
@@ -297,7 +308,10 @@ final class LeaseManager {
         if (currentExchange != null) {
             currentExchange.tick(
                     decision.localCounts(),
-                    scopes.stream().filter(ProtectionView.Scope::tripped).limit(MAX_REPORTED_SCOPES).toList(),
+                    scopes.stream()
+                            .filter(ProtectionView.Scope::tripped)
+                            .limit(MAX_REPORTED_SCOPES)
+                            .toList(),
                     decision.hosts());
             elsewhere = currentExchange.suspendedElsewhere();
             decider.setSuspendedElsewhere(!elsewhere.isEmpty());

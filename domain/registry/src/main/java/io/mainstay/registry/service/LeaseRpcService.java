@@ -1,7 +1,7 @@
 package io.mainstay.registry.service;
 
-import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.platform.Clock;
 import io.mainstay.registry.api.LeaseView;
 import io.mainstay.registry.lease.LeaseSlot;

@@ -3,8 +3,8 @@ package io.mainstay.registry.service;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
-import io.mainstay.kernel.group.StateMigration;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.group.StateMigration;
 import io.mainstay.registry.state.RegistryMachine;
 
 import java.util.List;

@@ -5,17 +5,17 @@ import io.mainstay.platform.Clock;
 import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.ChangeOutcome.Reason;
 import io.mainstay.registry.api.ChangeOutcome.Rejected;
-import io.mainstay.registry.api.RegisteredInstance;
-import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstancesView;
 import io.mainstay.registry.command.RegistryCommand.Register;
 import io.mainstay.registry.lease.LeaseSlot;
 import io.mainstay.registry.lease.LeaseTable;
 import io.mainstay.registry.state.AppliedChanges;
-import io.mainstay.registry.state.ServiceName;
 import io.mainstay.registry.state.InstanceTransitions;
+import io.mainstay.registry.state.ServiceName;
 import io.mainstay.registry.view.ProvisionalInstanceOverlay;
 import io.mainstay.registry.view.RegistryViews;
 
@@ -82,7 +82,12 @@ final class ProvisionalRegistrar {
     /// @param downstream receives the combined changes
     AppliedChanges.Sink overlaySink(AppliedChanges.Sink downstream, int group) {
         return byGroup.computeIfAbsent(
-                group, id -> new ProvisionalInstanceOverlay(downstream, visibleView, deletion -> isStillRenewing(id, deletion)));
+                group,
+                id ->
+                        new ProvisionalInstanceOverlay(
+                                downstream,
+                                visibleView,
+                                deletion -> isStillRenewing(id, deletion)));
     }
 
     private boolean isStillRenewing(int group, AppliedChanges.Entry deletion) {
@@ -112,7 +117,8 @@ final class ProvisionalRegistrar {
 
     /// Handles a registration if the node is isolated, and calls `done`. Returns false if the
     /// caller must propose it as usual.
-    boolean register(InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done) {
+    boolean register(
+            InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done) {
         InstanceKey key = registration.key();
         int group = groupOf(ServiceName.of(key));
         ProvisionalInstanceOverlay overlay = byGroup.get(group);
@@ -147,16 +153,21 @@ final class ProvisionalRegistrar {
                     RegisteredInstance before = views.instance(key).orElse(null);
                     long timeMs = group.timeMs();
                     overlay.put(
-                            InstanceTransitions.register(before, registration, overlay.nextOffset(), timeMs),
+                            InstanceTransitions.register(
+                                    before, registration, overlay.nextOffset(), timeMs),
                             timeMs);
                     LOG.info(
                             "Registered {} provisionally: raft group {} has no leader",
                             key,
                             group.name());
                     done.accept(
-                            new ChangeOutcome.Done(visibleView.apply(ServiceName.of(key)).revision()));
+                            new ChangeOutcome.Done(
+                                    visibleView.apply(ServiceName.of(key)).revision()));
                 },
-                () -> done.accept(unavailable("This node cannot accept registrations at the moment.")));
+                () ->
+                        done.accept(
+                                unavailable(
+                                        "This node cannot accept registrations at the moment.")));
     }
 
     /// Removes a provisional instance. Returns true, and calls `done`, if the instance existed only
@@ -169,7 +180,8 @@ final class ProvisionalRegistrar {
         }
         ServiceInstancesView committed = overlay.committedView(name);
         if (committed == null
-                || committed.instances().stream().anyMatch(instance -> instance.key().equals(key))) {
+                || committed.instances().stream()
+                        .anyMatch(instance -> instance.key().equals(key))) {
             remove(groupOf(name), key, () -> {});
             return false;
         }
@@ -231,7 +243,9 @@ final class ProvisionalRegistrar {
                                     || outcome instanceof Rejected refused
                                             && refused.reason() == Reason.UNAVAILABLE;
                     if (!retry) {
-                        LOG.info("Provisional registration of {} was handed over to the cluster", key);
+                        LOG.info(
+                                "Provisional registration of {} was handed over to the cluster",
+                                key);
                         remove(group, key, () -> {});
                     }
                 });

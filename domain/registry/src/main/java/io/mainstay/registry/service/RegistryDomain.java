@@ -1,23 +1,23 @@
 package io.mainstay.registry.service;
 
 import io.mainstay.common.MetricRegistry;
-import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
+import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.StateMigration;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RetiredMachine;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.rpc.RpcTransport;
+import io.mainstay.kernel.group.StateMigration;
 import io.mainstay.kernel.rpc.PeerRpc;
-import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.kernel.rpc.RpcTransport;
 import io.mainstay.registry.api.RegistryLimits;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.push.PushEngine;
 
 import java.time.Duration;

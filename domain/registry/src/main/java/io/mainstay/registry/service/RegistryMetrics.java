@@ -2,10 +2,10 @@ package io.mainstay.registry.service;
 
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.MetricRegistry.Metric;
-import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ProtectionView;
-import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.RegistryTotals;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.push.PushEngine;
 
 import java.util.LinkedHashMap;
@@ -20,14 +20,20 @@ final class RegistryMetrics {
     static void register(RegistryService registry, MetricRegistry meters) {
         for (ServiceInstanceStatus status : ServiceInstanceStatus.values()) {
             meters.gauge(
-                    Metric.of("mainstay.registry.instances", "Registered instances by status").withLabel("status", status.name()),
+                    Metric.of("mainstay.registry.instances", "Registered instances by status")
+                            .withLabel("status", status.name()),
                     () -> count(registry, status));
         }
-        meters.counter(Metric.of("mainstay.registry.beats", "Heartbeats that renewed a lease"), () -> registry.totals().heartbeats());
         meters.counter(
-                Metric.of("mainstay.registry.changes", "Instances added, changed or removed"), () -> registry.totals().changes());
+                Metric.of("mainstay.registry.beats", "Heartbeats that renewed a lease"),
+                () -> registry.totals().heartbeats());
+        meters.counter(
+                Metric.of("mainstay.registry.changes", "Instances added, changed or removed"),
+                () -> registry.totals().changes());
         meters.gauge(
-                Metric.of("mainstay.registry.protected", "Protection scopes (services or the whole registry) with suspended evictions"),
+                Metric.of(
+                        "mainstay.registry.protected",
+                        "Protection scopes (services or the whole registry) with suspended evictions"),
                 () -> protectedScopes(registry));
         registerPushMetrics(registry.pushEngine(), meters);
     }
@@ -44,22 +50,24 @@ final class RegistryMetrics {
                         "Subscriptions that have not been sent the current revision"),
                 () -> push.totals().behind());
         meters.gauge(
-                Metric.of("mainstay.push.lag", "Lag of the slowest subscriber")
-                        .withUnit("seconds"),
+                Metric.of("mainstay.push.lag", "Lag of the slowest subscriber").withUnit("seconds"),
                 () -> push.totals().lagNanos() / 1e9);
-        meters.counter(Metric.of("mainstay.push.updates", "Updates sent to subscribers"), () -> push.totals().pushes());
         meters.counter(
-                Metric.of("mainstay.push.full", "Full updates sent"),
-                () -> push.totals().full());
+                Metric.of("mainstay.push.updates", "Updates sent to subscribers"),
+                () -> push.totals().pushes());
         meters.counter(
-                Metric.of(
-                        "mainstay.push.merged",
-                        "Updates that merged more than one push round"),
+                Metric.of("mainstay.push.full", "Full updates sent"), () -> push.totals().full());
+        meters.counter(
+                Metric.of("mainstay.push.merged", "Updates that merged more than one push round"),
                 () -> push.totals().merged());
         meters.counter(
-                Metric.of("mainstay.push.sent", "Size of the updates sent to subscribers").withUnit("bytes"), () -> push.totals().bytes());
+                Metric.of("mainstay.push.sent", "Size of the updates sent to subscribers")
+                        .withUnit("bytes"),
+                () -> push.totals().bytes());
         meters.counter(
-                Metric.of("mainstay.push.waits", "Pushes deferred because the subscriber was not ready"),
+                Metric.of(
+                        "mainstay.push.waits",
+                        "Pushes deferred because the subscriber was not ready"),
                 () -> push.totals().waits());
     }
 

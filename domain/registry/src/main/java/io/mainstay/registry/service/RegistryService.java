@@ -10,27 +10,27 @@ import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.rpc.RpcTransport;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.rpc.RpcTransport;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
 import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.ChangeOutcome.Reason;
 import io.mainstay.registry.api.ChangeOutcome.Rejected;
-import io.mainstay.registry.api.LeaseHolder;
-import io.mainstay.registry.api.RegisteredInstance;
-import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
-import io.mainstay.registry.api.LeaseView;
 import io.mainstay.registry.api.ClientOrigin;
-import io.mainstay.registry.api.ProtectionView;
+import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
-import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.api.LeaseHolder;
+import io.mainstay.registry.api.LeaseView;
+import io.mainstay.registry.api.ProtectionView;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegistryLimits;
 import io.mainstay.registry.api.RegistryTotals;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.RenewOutcome;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.command.RegistryCommand;
 import io.mainstay.registry.command.RegistryCommand.Cancel;
 import io.mainstay.registry.command.RegistryCommand.ClearOverride;
@@ -39,9 +39,9 @@ import io.mainstay.registry.command.RegistryCommand.PutMetadata;
 import io.mainstay.registry.command.RegistryCommand.Register;
 import io.mainstay.registry.command.RegistryCommandCodec;
 import io.mainstay.registry.lease.EvictionDecider;
+import io.mainstay.registry.lease.InstanceProbe;
 import io.mainstay.registry.lease.LeaseSlot;
 import io.mainstay.registry.lease.LeaseTable;
-import io.mainstay.registry.lease.InstanceProbe;
 import io.mainstay.registry.push.PushEngine;
 import io.mainstay.registry.state.AppliedChanges;
 import io.mainstay.registry.state.RegistryMachine;
@@ -138,7 +138,8 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
                 new ProvisionalRegistrar(
                         platform.clock(),
                         groups,
-                        new IsolationDetector(config.isolationTimeout(), config.consistentNamespaces()),
+                        new IsolationDetector(
+                                config.isolationTimeout(), config.consistentNamespaces()),
                         table,
                         views,
                         this::visibleView,
@@ -212,7 +213,9 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
         batchers = Map.copyOf(created);
         Threads threads = platform.threads();
         pushThread.start(threads, pushEngine);
-        running.add(threads.every("mainstay-recent", PRUNE_INTERVAL, () -> views.prune(groups.timeMs())));
+        running.add(
+                threads.every(
+                        "mainstay-recent", PRUNE_INTERVAL, () -> views.prune(groups.timeMs())));
     }
 
     /// Starts lease expiry. Call it once, when the heads accept connections. Every lease restarts,
@@ -244,7 +247,10 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     }
 
     @Override
-    public void register(InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> callback) {
+    public void register(
+            InstanceRegistration registration,
+            ClientOrigin origin,
+            Consumer<ChangeOutcome> callback) {
         InstanceKey key = registration.key();
         Consumer<ChangeOutcome> done =
                 outcome -> {
@@ -279,10 +285,13 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     /// Handles a first registration, which creates its namespace. The name is validated here and
     /// not in the state machine, so that a log written before the naming rule existed still
     /// produces the same state.
-    private void registerInNewNamespace(InstanceRegistration registration, Consumer<ChangeOutcome> done) {
+    private void registerInNewNamespace(
+            InstanceRegistration registration, Consumer<ChangeOutcome> done) {
         String namespace = registration.key().namespace();
         if (!NamespaceName.isValid(namespace)) {
-            done.accept(new Rejected(Reason.INVALID, "A namespace must have " + NamespaceName.RULE + "."));
+            done.accept(
+                    new Rejected(
+                            Reason.INVALID, "A namespace must have " + NamespaceName.RULE + "."));
         } else if (!namespaceLimiter.tryAcquire(namespace, views::usedNamespaces)) {
             done.accept(
                     new Rejected(
@@ -309,7 +318,8 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     }
 
     @Override
-    public void override(InstanceKey key, ServiceInstanceStatus status, Consumer<ChangeOutcome> done) {
+    public void override(
+            InstanceKey key, ServiceInstanceStatus status, Consumer<ChangeOutcome> done) {
         submit(null, key, new RegistryCommand.Override(key, status), done);
     }
 
@@ -401,7 +411,8 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
             done.accept(new Rejected(Reason.UNAVAILABLE, "The registry is starting; try again."));
             return;
         }
-        batcher.proposeFreeing(RegistryCommandCodec.VERSION, RegistryCommandCodec.encode(evict), done);
+        batcher.proposeFreeing(
+                RegistryCommandCodec.VERSION, RegistryCommandCodec.encode(evict), done);
     }
 
     private void submit(
@@ -412,7 +423,10 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
             return;
         }
         batcher.submit(
-                RegistryCommandCodec.VERSION, RegistryCommandCodec.encode(command), freesSpace, done);
+                RegistryCommandCodec.VERSION,
+                RegistryCommandCodec.encode(command),
+                freesSpace,
+                done);
     }
 
     @Override
@@ -452,7 +466,8 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
         ServiceInstancesView existing = views.view(name.namespace()).service(name.service());
         return existing != null
                 ? existing
-                : new ServiceInstancesView(name.namespace(), name.service(), applied, List.of(), Map.of());
+                : new ServiceInstancesView(
+                        name.namespace(), name.service(), applied, List.of(), Map.of());
     }
 
     /// Evicts an instance whose session ended, unless its lease has another holder by now, or it

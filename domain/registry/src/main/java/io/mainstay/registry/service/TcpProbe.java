@@ -42,7 +42,8 @@ record TcpProbe(Threads threads, ProbeAddressPolicy policy) implements InstanceP
 
     static InstanceProbe of(SettingValues values, Threads threads) {
         return values.isOn("registry.probe.enabled")
-                ? new TcpProbe(threads, new ProbeAddressPolicy(networks(values), TcpProbe::isLocalAddress))
+                ? new TcpProbe(
+                        threads, new ProbeAddressPolicy(networks(values), TcpProbe::isLocalAddress))
                 : InstanceProbe.NONE;
     }
 

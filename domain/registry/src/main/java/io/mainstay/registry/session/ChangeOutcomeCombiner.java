@@ -26,7 +26,8 @@ final class ChangeOutcomeCombiner implements Consumer<ChangeOutcome> {
         ChangeOutcome combined;
         synchronized (this) {
             switch (outcome) {
-                case ChangeOutcome.Done(long doneRevision) -> revision = Math.max(revision, doneRevision);
+                case ChangeOutcome.Done(long doneRevision) ->
+                        revision = Math.max(revision, doneRevision);
                 case ChangeOutcome.NotFound _, ChangeOutcome.Rejected _, ChangeOutcome.Unknown _ ->
                         failed = outcome;
             }

@@ -1,12 +1,12 @@
 package io.mainstay.registry.session;
 
 import io.mainstay.registry.api.ChangeOutcome;
+import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.LeaseHolder;
 import io.mainstay.registry.api.RegisteredInstance;
-import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ServiceInstanceStatus;
-import io.mainstay.registry.api.ClientOrigin;
-import io.mainstay.registry.api.InstanceRegistration;
 
 import org.jspecify.annotations.Nullable;
 

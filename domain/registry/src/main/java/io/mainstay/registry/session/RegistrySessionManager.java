@@ -3,13 +3,13 @@ package io.mainstay.registry.session;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Secrets;
 import io.mainstay.registry.api.ChangeOutcome;
+import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.LeaseHolder;
 import io.mainstay.registry.api.RegisteredInstance;
-import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ClientOrigin;
-import io.mainstay.registry.api.InstanceRegistration;
-import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.RenewOutcome;
+import io.mainstay.registry.api.ServiceRegistry;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,7 +40,8 @@ public final class RegistrySessionManager {
     private final Set<RegistrySession> disconnected = ConcurrentHashMap.newKeySet();
 
     /// The session that owns each instance, which is the one that registered it last.
-    private final ConcurrentHashMap<InstanceKey, RegistrySession> holders = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<InstanceKey, RegistrySession> holders =
+            new ConcurrentHashMap<>();
 
     /// Evicts an instance of the session `ended`, unless its lease has another holder by now, or it
     /// registered again after the given registration.
@@ -50,7 +51,8 @@ public final class RegistrySessionManager {
     }
 
     /// @param maxSessions further sessions are rejected
-    public RegistrySessionManager(ServiceRegistry registry, Evictor evictor, Clock clock, int maxSessions) {
+    public RegistrySessionManager(
+            ServiceRegistry registry, Evictor evictor, Clock clock, int maxSessions) {
         this.registry = registry;
         this.evictor = evictor;
         this.clock = clock;
@@ -87,7 +89,11 @@ public final class RegistrySessionManager {
 
     /// Resumes the session of a client that reconnected, replacing its broken connection.
     public Optional<RegistrySession> resume(
-            String id, String secret, String owner, String namespace, RegistrySessionConnection connection) {
+            String id,
+            String secret,
+            String owner,
+            String namespace,
+            RegistrySessionConnection connection) {
         return Optional.ofNullable(sessions.get(id))
                 .filter(
                         session ->
@@ -138,7 +144,8 @@ public final class RegistrySessionManager {
                         .filter(instance -> instance.holder().equals(session.clientId()))
                         .ifPresent(
                                 instance ->
-                                        evictor.evict(key, instance.registration(), session.holder()));
+                                        evictor.evict(
+                                                key, instance.registration(), session.holder()));
             }
         }
     }
@@ -160,7 +167,8 @@ public final class RegistrySessionManager {
         return registry.renew(key, 0, origin) == RenewOutcome.RENEWED;
     }
 
-    void register(InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done) {
+    void register(
+            InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done) {
         Optional<RegisteredInstance> existing = registry.instance(registration.key());
         if (existing.isPresent()
                 && RegistrySession.isUnchanged(existing.get(), registration)

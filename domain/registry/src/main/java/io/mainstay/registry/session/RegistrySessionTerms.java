@@ -12,5 +12,6 @@ public record RegistrySessionTerms(LeaseTerms lease, int graceMs) {
 
     public static final int MAX_GRACE_MS = 60_000;
 
-    public static final RegistrySessionTerms DEFAULT = new RegistrySessionTerms(new LeaseTerms(1_000, 5_000), 2_000);
+    public static final RegistrySessionTerms DEFAULT =
+            new RegistrySessionTerms(new LeaseTerms(1_000, 5_000), 2_000);
 }

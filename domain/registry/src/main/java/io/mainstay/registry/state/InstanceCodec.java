@@ -1,10 +1,10 @@
 package io.mainstay.registry.state;
 
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegisteredInstance.Endpoint;
-import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ServiceInstanceStatus;
-import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.command.RegistryFieldReader;
 import io.mainstay.registry.command.RegistryFieldWriter;
 

@@ -1,8 +1,8 @@
 package io.mainstay.registry.state;
 
+import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstanceStatus;
-import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.ServiceRegistry;
 
 import org.jspecify.annotations.Nullable;
@@ -39,7 +39,8 @@ public final class InstanceTransitions {
         if (upSinceMs == 0 && status == ServiceInstanceStatus.UP) {
             upSinceMs = timeMs;
         }
-        RegisteredInstance weightOverride = before != null && before.isWeightOverridden() ? before : null;
+        RegisteredInstance weightOverride =
+                before != null && before.isWeightOverridden() ? before : null;
         return new RegisteredInstance(
                 r.key(),
                 r.holder(),
@@ -67,23 +68,27 @@ public final class InstanceTransitions {
 
     /// Sets both the override and the declared status. The operator's status therefore applies,
     /// whatever the owner reported before, until the owner reports again.
-    static RegisteredInstance overrideStatus(RegisteredInstance before, ServiceInstanceStatus status, long offset, long timeMs) {
+    static RegisteredInstance overrideStatus(
+            RegisteredInstance before, ServiceInstanceStatus status, long offset, long timeMs) {
         return copyWith(
                 before, status, status, before.metadata(), offset, timeMs, before.registration());
     }
 
-    static RegisteredInstance clearOverride(RegisteredInstance before, ServiceInstanceStatus declared, long offset, long timeMs) {
+    static RegisteredInstance clearOverride(
+            RegisteredInstance before, ServiceInstanceStatus declared, long offset, long timeMs) {
         return copyWith(
                 before, declared, null, before.metadata(), offset, timeMs, before.registration());
     }
 
     /// @param weight an operator's weight, or [ServiceRegistry#OWNER_WEIGHT]
-    static RegisteredInstance overrideWeight(RegisteredInstance before, int weight, long offset, long timeMs) {
+    static RegisteredInstance overrideWeight(
+            RegisteredInstance before, int weight, long offset, long timeMs) {
         boolean restoreOwnerWeight = weight == ServiceRegistry.OWNER_WEIGHT;
         return copyWith(
                 before,
                 restoreOwnerWeight ? before.ownerWeight() : weight,
-                withOwnerWeight(before.attributes(), restoreOwnerWeight ? null : before.ownerWeight()),
+                withOwnerWeight(
+                        before.attributes(), restoreOwnerWeight ? null : before.ownerWeight()),
                 before.declared(),
                 before.override(),
                 before.metadata(),
@@ -109,7 +114,10 @@ public final class InstanceTransitions {
     }
 
     static RegisteredInstance withMetadata(
-            RegisteredInstance before, SortedMap<String, String> metadata, long offset, long timeMs) {
+            RegisteredInstance before,
+            SortedMap<String, String> metadata,
+            long offset,
+            long timeMs) {
         return copyWith(
                 before,
                 before.declared(),
@@ -158,7 +166,8 @@ public final class InstanceTransitions {
             long timeMs,
             long registration) {
         ServiceInstanceStatus status = RegisteredInstance.status(declared, override);
-        long upSinceMs = i.upSinceMs() == 0 && status == ServiceInstanceStatus.UP ? timeMs : i.upSinceMs();
+        long upSinceMs =
+                i.upSinceMs() == 0 && status == ServiceInstanceStatus.UP ? timeMs : i.upSinceMs();
         return new RegisteredInstance(
                 i.key(),
                 i.holder(),

@@ -7,23 +7,23 @@ import io.mainstay.registry.api.ChangeOutcome.Done;
 import io.mainstay.registry.api.ChangeOutcome.NotFound;
 import io.mainstay.registry.api.ChangeOutcome.Reason;
 import io.mainstay.registry.api.ChangeOutcome.Rejected;
-import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.InstanceRegistration;
-import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegistryLimits;
 import io.mainstay.registry.api.RegistryView.Kind;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.command.RegistryCommand;
 import io.mainstay.registry.command.RegistryCommand.Cancel;
 import io.mainstay.registry.command.RegistryCommand.ClearOverride;
 import io.mainstay.registry.command.RegistryCommand.EnableProtection;
 import io.mainstay.registry.command.RegistryCommand.Evict;
 import io.mainstay.registry.command.RegistryCommand.Override;
+import io.mainstay.registry.command.RegistryCommand.OverrideWeight;
 import io.mainstay.registry.command.RegistryCommand.PutMetadata;
 import io.mainstay.registry.command.RegistryCommand.Register;
-import io.mainstay.registry.command.RegistryCommand.OverrideWeight;
 import io.mainstay.registry.command.RegistryCommandCodec;
 import io.mainstay.registry.command.StringPool;
 
@@ -87,14 +87,16 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
                             clearOverride(offset, timeMs, key, declared);
                     case PutMetadata(InstanceKey key, SortedMap<String, String> entries) ->
                             putMetadata(offset, timeMs, key, entries);
-                    case OverrideWeight(InstanceKey key, int weight) -> overrideWeight(offset, timeMs, key, weight);
+                    case OverrideWeight(InstanceKey key, int weight) ->
+                            overrideWeight(offset, timeMs, key, weight);
                     case EnableProtection(boolean enabled) -> enableProtection(offset, enabled);
                 });
     }
 
     private ChangeOutcome register(long offset, long timeMs, InstanceRegistration registration) {
         RegisteredInstance before = find(registration.key());
-        RegisteredInstance after = InstanceTransitions.register(before, registration, offset, timeMs);
+        RegisteredInstance after =
+                InstanceTransitions.register(before, registration, offset, timeMs);
         return put(before == null ? Kind.ADDED : Kind.MODIFIED, after, offset, timeMs);
     }
 
@@ -125,7 +127,10 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
         }
         return before.status() == status
                 ? new Done(before.revision())
-                : modify(InstanceTransitions.overrideStatus(before, status, offset, timeMs), offset, timeMs);
+                : modify(
+                        InstanceTransitions.overrideStatus(before, status, offset, timeMs),
+                        offset,
+                        timeMs);
     }
 
     private ChangeOutcome clearOverride(
@@ -136,7 +141,10 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
         }
         return before.override() == null
                 ? new Done(before.revision())
-                : modify(InstanceTransitions.clearOverride(before, declared, offset, timeMs), offset, timeMs);
+                : modify(
+                        InstanceTransitions.clearOverride(before, declared, offset, timeMs),
+                        offset,
+                        timeMs);
     }
 
     private ChangeOutcome putMetadata(
@@ -149,7 +157,10 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
         String error = RegistryLimits.validate("metadata", merged);
         return error != null
                 ? new Rejected(Reason.LIMIT, error)
-                : modify(InstanceTransitions.withMetadata(before, merged, offset, timeMs), offset, timeMs);
+                : modify(
+                        InstanceTransitions.withMetadata(before, merged, offset, timeMs),
+                        offset,
+                        timeMs);
     }
 
     private ChangeOutcome overrideWeight(long offset, long timeMs, InstanceKey key, int weight) {
@@ -163,7 +174,10 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
                         : before.isWeightOverridden() && before.weight() == weight;
         return same
                 ? new Done(before.revision())
-                : modify(InstanceTransitions.overrideWeight(before, weight, offset, timeMs), offset, timeMs);
+                : modify(
+                        InstanceTransitions.overrideWeight(before, weight, offset, timeMs),
+                        offset,
+                        timeMs);
     }
 
     private ChangeOutcome enableProtection(long offset, boolean enabled) {

@@ -73,7 +73,8 @@ final class RegistrySnapshotCodec {
     }
 
     /// Returns two independent checksums over the snapshot's bytes.
-    static long digest(boolean protectionEnabled, SortedMap<ServiceName, RegisteredService> services) {
+    static long digest(
+            boolean protectionEnabled, SortedMap<ServiceName, RegisteredService> services) {
         CRC32C low = new CRC32C();
         CRC32 high = new CRC32();
         write(

@@ -1,10 +1,10 @@
 package io.mainstay.registry.view;
 
-import io.mainstay.registry.api.ServiceInstanceStatus;
-import io.mainstay.registry.api.ServiceRegistry.Subscription;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.RegistryView.Change;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
+import io.mainstay.registry.api.ServiceRegistry.Subscription;
 import io.mainstay.registry.state.AppliedChanges;
 
 import org.jspecify.annotations.Nullable;
@@ -128,7 +128,9 @@ final class NamespaceViewPublisher {
     }
 
     private static void count(
-            SortedMap<ServiceInstanceStatus, Integer> counts, ServiceInstancesView service, int sign) {
+            SortedMap<ServiceInstanceStatus, Integer> counts,
+            ServiceInstancesView service,
+            int sign) {
         service.statusCounts()
                 .forEach(
                         (status, count) ->

@@ -1,9 +1,9 @@
 package io.mainstay.registry.view;
 
-import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegistryView.Kind;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
 import io.mainstay.registry.state.AppliedChanges;
 import io.mainstay.registry.state.ServiceName;
@@ -44,7 +44,8 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
     ///
     /// @param committed the service as the raft log has it
     /// @param instances the provisional instances by id
-    private record OverlaidService(ServiceInstancesView committed, SortedMap<String, RegisteredInstance> instances) {
+    private record OverlaidService(
+            ServiceInstancesView committed, SortedMap<String, RegisteredInstance> instances) {
 
         OverlaidService committed(ServiceInstancesView newer) {
             return new OverlaidService(newer, instances);
@@ -70,7 +71,8 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
             TreeMap<String, RegisteredInstance> all = new TreeMap<>();
             committed.instances().forEach(each -> all.put(each.key().instanceId(), each));
             all.putAll(instances);
-            EnumMap<ServiceInstanceStatus, Integer> counts = new EnumMap<>(ServiceInstanceStatus.class);
+            EnumMap<ServiceInstanceStatus, Integer> counts =
+                    new EnumMap<>(ServiceInstanceStatus.class);
             all.values().forEach(each -> counts.merge(each.status(), 1, Integer::sum));
             return new ServiceInstancesView(
                     committed.namespace(),
@@ -148,7 +150,8 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
     public void remove(InstanceKey key, long atMs) {
         ServiceName name = ServiceName.of(key);
         OverlaidService before = services.get(name);
-        RegisteredInstance instance = before == null ? null : before.instances.get(key.instanceId());
+        RegisteredInstance instance =
+                before == null ? null : before.instances.get(key.instanceId());
         if (before == null || instance == null) {
             return;
         }
@@ -170,7 +173,8 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
         }
     }
 
-    private void publish(OverlaidService service, Kind kind, RegisteredInstance instance, long atMs) {
+    private void publish(
+            OverlaidService service, Kind kind, RegisteredInstance instance, long atMs) {
         downstream.applied(
                 new AppliedChanges(
                         List.of(service.view()),
@@ -186,7 +190,10 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
             }
         }
         if (services.isEmpty()) {
-            downstream.applied(changes.size() == committedChanges.changes().size() ? committedChanges : with(committedChanges, changes));
+            downstream.applied(
+                    changes.size() == committedChanges.changes().size()
+                            ? committedChanges
+                            : with(committedChanges, changes));
             return;
         }
         List<ServiceInstancesView> views = new ArrayList<>(committedChanges.services().size());
@@ -204,7 +211,8 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
         downstream.applied(new AppliedChanges(views, changes));
     }
 
-    private static AppliedChanges with(AppliedChanges committedChanges, List<AppliedChanges.Entry> changes) {
+    private static AppliedChanges with(
+            AppliedChanges committedChanges, List<AppliedChanges.Entry> changes) {
         return new AppliedChanges(committedChanges.services(), changes);
     }
 
@@ -213,7 +221,8 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
     private boolean isSuperseded(AppliedChanges.Entry change) {
         InstanceKey key = change.instance().key();
         OverlaidService service = services.get(ServiceName.of(key));
-        RegisteredInstance provisional = service == null ? null : service.instances.get(key.instanceId());
+        RegisteredInstance provisional =
+                service == null ? null : service.instances.get(key.instanceId());
         if (service == null || provisional == null) {
             return false;
         }
@@ -234,7 +243,10 @@ public final class ProvisionalInstanceOverlay implements AppliedChanges.Sink {
         OverlaidService service = services.get(name);
         services.put(
                 name,
-                (service == null ? new OverlaidService(visibleView.apply(name), Collections.emptySortedMap()) : service)
+                (service == null
+                                ? new OverlaidService(
+                                        visibleView.apply(name), Collections.emptySortedMap())
+                                : service)
                         .with(change.instance()));
         return true;
     }

@@ -1,10 +1,10 @@
 package io.mainstay.registry.view;
 
-import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceRegistry.Subscription;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.ServiceInstancesView;
+import io.mainstay.registry.api.ServiceRegistry.Subscription;
 import io.mainstay.registry.state.AppliedChanges;
 
 import org.slf4j.Logger;
@@ -27,7 +27,8 @@ public final class RegistryViews implements AppliedChanges.Sink {
     private static final Logger LOG = LoggerFactory.getLogger(RegistryViews.class);
 
     private final long windowMs;
-    private final ConcurrentHashMap<String, NamespaceViewPublisher> namespaces = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<String, NamespaceViewPublisher> namespaces =
+            new ConcurrentHashMap<>();
 
     /// The first sequence number for a new namespace. It is above those of all dropped namespaces,
     /// so the sequence of a recreated namespace never decreases.
@@ -64,7 +65,9 @@ public final class RegistryViews implements AppliedChanges.Sink {
     }
 
     private void apply(
-            String namespace, List<ServiceInstancesView> changed, List<AppliedChanges.Entry> changes) {
+            String namespace,
+            List<ServiceInstancesView> changed,
+            List<AppliedChanges.Entry> changes) {
         // A concurrent prune may have dropped the namespace since the lookup; retry with a new
         // publisher.
         while (!publisherOf(namespace).apply(changed, changes)) {

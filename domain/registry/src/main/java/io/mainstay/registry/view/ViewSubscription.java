@@ -1,7 +1,7 @@
 package io.mainstay.registry.view;
 
-import io.mainstay.registry.api.ServiceRegistry.Subscription;
 import io.mainstay.registry.api.RegistryView;
+import io.mainstay.registry.api.ServiceRegistry.Subscription;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -3,13 +3,13 @@ package io.mainstay.registry.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.registry.RegistryTestData;
-import io.mainstay.registry.api.RegisteredInstance;
-import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
-import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegistryView.Kind;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.command.RegistryCommand.Register;
 import io.mainstay.registry.lease.EvictionDecider.Decision;
 import io.mainstay.registry.lease.InstanceProbe.ProbeResult;
@@ -57,7 +57,9 @@ class EvictionDeciderTest {
     private InstanceKey add(String service, int number, LeaseTerms lease, long firstHeartbeatInMs) {
         InstanceKey key = RegistryTestData.key(service, "i" + number);
         machine.apply(
-                ++offset, now, new Register(RegistryTestData.registration(key, ServiceInstanceStatus.UP, lease)));
+                ++offset,
+                now,
+                new Register(RegistryTestData.registration(key, ServiceInstanceStatus.UP, lease)));
         machine.publish(offset);
         nextHeartbeat.put(key, now + firstHeartbeatInMs);
         intervals.put(key, lease.intervalMs());
@@ -116,7 +118,9 @@ class EvictionDeciderTest {
         copy.apply(
                 slot.registration(),
                 now,
-                new Register(RegistryTestData.registration(slot.key(), ServiceInstanceStatus.UP, SHORT)));
+                new Register(
+                        RegistryTestData.registration(
+                                slot.key(), ServiceInstanceStatus.UP, SHORT)));
         copy.publish(slot.registration());
         table.applied(
                 new AppliedChanges(
@@ -128,7 +132,9 @@ class EvictionDeciderTest {
     }
 
     private List<InstanceKey> keys(String service) {
-        return nextHeartbeat.keySet().stream().filter(key -> key.service().equals(service)).toList();
+        return nextHeartbeat.keySet().stream()
+                .filter(key -> key.service().equals(service))
+                .toList();
     }
 
     @ParameterizedTest
@@ -187,7 +193,8 @@ class EvictionDeciderTest {
         keys("A").subList(0, 9).forEach(this::kill);
         run(3_300);
         assertThat(evictedAt).hasSize(9);
-        assertThat(log).anyMatch(line -> line.contains("suspended") && line.contains("of 10 missing"));
+        assertThat(log)
+                .anyMatch(line -> line.contains("suspended") && line.contains("of 10 missing"));
         run(20_000);
         assertThat(evictedAt).hasSize(9);
         assertThat(log).anyMatch(line -> line.contains("Evictions resumed"));
@@ -376,8 +383,12 @@ class EvictionDeciderTest {
     void machineMetadataGroupsInstancesAcrossAddresses() {
         for (int i = 0; i < 36; i++) {
             InstanceKey key = RegistryTestData.key("S" + i % 12, "i" + i);
-            InstanceRegistration plain = RegistryTestData.registration(key, ServiceInstanceStatus.UP, SHORT);
-            machine.apply(++offset, now, new Register(RegistryTestData.onMachine(plain, "node-" + i / 12)));
+            InstanceRegistration plain =
+                    RegistryTestData.registration(key, ServiceInstanceStatus.UP, SHORT);
+            machine.apply(
+                    ++offset,
+                    now,
+                    new Register(RegistryTestData.onMachine(plain, "node-" + i / 12)));
             machine.publish(offset);
             Objects.requireNonNull(table.find(key))
                     .recordOrigin(new ClientOrigin("198.51.100." + i), 1, now * NANOS);

@@ -24,7 +24,8 @@ class HostFailureDetectorTest {
 
     @ParameterizedTest
     @CsvSource({"1, 1, 0", "1, 2, 1", "1, 30, 1", "2, 5, 0", "2, 12, 2", "3, 12, 0", "5, 5, 0"})
-    void fewHostsAreDeadIfTwoOthersSentHeartbeatsSince(int unresponsiveHosts, int responsiveHosts, int dead) {
+    void fewHostsAreDeadIfTwoOthersSentHeartbeatsSince(
+            int unresponsiveHosts, int responsiveHosts, int dead) {
         List<HostLiveness> hosts = new ArrayList<>();
         for (int i = 0; i < unresponsiveHosts; i++) {
             hosts.add(unresponsive(i));
@@ -40,7 +41,11 @@ class HostFailureDetectorTest {
     void hostWithOnlyEarlierHeartbeatsIsNoWitness() {
         assertThat(
                         HostFailureDetector.findDeadHosts(
-                                List.of(unresponsive(0), responsive(0, MISSED - 1), responsive(1, MISSED + 1)), 0.15))
+                                List.of(
+                                        unresponsive(0),
+                                        responsive(0, MISSED - 1),
+                                        responsive(1, MISSED + 1)),
+                                0.15))
                 .isEmpty();
     }
 
@@ -48,7 +53,8 @@ class HostFailureDetectorTest {
     @Test
     void partialFailureOfOneHostIsDetected() {
         HostLiveness part = new HostLiveness("part", 5, MISSED, true, MISSED + 500);
-        List<HostLiveness> others = List.of(part, responsive(0, MISSED + 1), responsive(1, MISSED + 1));
+        List<HostLiveness> others =
+                List.of(part, responsive(0, MISSED + 1), responsive(1, MISSED + 1));
         assertThat(HostFailureDetector.findDeadHosts(others, 0.15)).containsExactly("part");
     }
 
@@ -57,17 +63,28 @@ class HostFailureDetectorTest {
     @ParameterizedTest
     @CsvSource({"0, dark0", "1, dark0 crashed"})
     void hostLostEarlierIsNotSuspect(int missing, String dead) {
-        HostLiveness crashed = new HostLiveness("crashed", missing, MISSED - 200, true, MISSED - 300);
+        HostLiveness crashed =
+                new HostLiveness("crashed", missing, MISSED - 200, true, MISSED - 300);
         List<HostLiveness> hosts =
-                List.of(crashed, unresponsive(0), responsive(0, MISSED + 1), responsive(1, MISSED + 1));
-        assertThat(HostFailureDetector.findDeadHosts(hosts, 0.15)).containsExactlyInAnyOrder(dead.split(" "));
+                List.of(
+                        crashed,
+                        unresponsive(0),
+                        responsive(0, MISSED + 1),
+                        responsive(1, MISSED + 1));
+        assertThat(HostFailureDetector.findDeadHosts(hosts, 0.15))
+                .containsExactlyInAnyOrder(dead.split(" "));
     }
 
     /// Both hosts may have lost connectivity at the same moment, whichever lease expires first.
     @Test
     void hostThatStoppedAtSameTimeIsSuspect() {
         HostLiveness slow = new HostLiveness("slow", 0, MISSED + 900, true, MISSED - 500);
-        List<HostLiveness> hosts = List.of(slow, unresponsive(0), responsive(0, MISSED + 1), responsive(1, MISSED + 1));
+        List<HostLiveness> hosts =
+                List.of(
+                        slow,
+                        unresponsive(0),
+                        responsive(0, MISSED + 1),
+                        responsive(1, MISSED + 1));
         assertThat(HostFailureDetector.findDeadHosts(hosts, 0.15)).isEmpty();
     }
 }

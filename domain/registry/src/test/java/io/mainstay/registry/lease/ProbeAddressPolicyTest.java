@@ -64,6 +64,7 @@ class ProbeAddressPolicyTest {
     @ParameterizedTest
     @ValueSource(strings = {"10.0.0.0/33", "10.0.0.0/-1", "10.0.0.0/x", "shop.example/8", "", "/"})
     void invalidNetworkIsRejectedWithMessage(String text) {
-        assertThatThrownBy(() -> ProbeAddressPolicy.Network.parse(text)).hasMessageContaining("allowed:");
+        assertThatThrownBy(() -> ProbeAddressPolicy.Network.parse(text))
+                .hasMessageContaining("allowed:");
     }
 }

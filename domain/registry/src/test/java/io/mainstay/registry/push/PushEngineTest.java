@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.platform.sim.SimClock;
 import io.mainstay.registry.RegistryTestData;
-import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
 import io.mainstay.registry.command.RegistryCommand;
 import io.mainstay.registry.state.RegistryMachine;
@@ -48,7 +48,8 @@ class PushEngineTest {
         return new PushEngine(
                 clock,
                 name -> {
-                    ServiceInstancesView held = views.view(name.namespace()).service(name.service());
+                    ServiceInstancesView held =
+                            views.view(name.namespace()).service(name.service());
                     return held != null
                             ? held
                             : new ServiceInstancesView(
@@ -100,7 +101,10 @@ class PushEngineTest {
     private void register(String service, String id) {
         apply(
                 new RegistryCommand.Register(
-                        RegistryTestData.registration(RegistryTestData.key(service, id), ServiceInstanceStatus.UP, LEASE)));
+                        RegistryTestData.registration(
+                                RegistryTestData.key(service, id),
+                                ServiceInstanceStatus.UP,
+                                LEASE)));
     }
 
     private void advance(long ms) {
@@ -108,7 +112,9 @@ class PushEngineTest {
     }
 
     private void register(String service, String id, String zone, String version) {
-        apply(new RegistryCommand.Register(RegistryTestData.registration(service, id, zone, version)));
+        apply(
+                new RegistryCommand.Register(
+                        RegistryTestData.registration(service, id, zone, version)));
     }
 
     private PushSubscription subscribe(String service, Client client) {

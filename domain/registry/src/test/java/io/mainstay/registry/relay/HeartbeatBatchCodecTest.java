@@ -28,7 +28,9 @@ class HeartbeatBatchCodecTest {
         List<SessionEnd> ends = new ArrayList<>();
         List<Scope> held = new ArrayList<>();
         for (int i = random.nextInt(50); i > 0; i--) {
-            heartbeats.add(new Heartbeat(key(random), random.nextLong(1L << 40), text(random), text(random)));
+            heartbeats.add(
+                    new Heartbeat(
+                            key(random), random.nextLong(1L << 40), text(random), text(random)));
         }
         for (int i = random.nextInt(5); i > 0; i--) {
             ends.add(new SessionEnd(key(random), random.nextLong(1L << 50), text(random)));

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.registry.RegistryTestData;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.command.RegistryCommand.Register;
 import io.mainstay.registry.lease.LeaseCounts;
 import io.mainstay.registry.lease.LeaseSlot;
@@ -35,7 +35,8 @@ class HeartbeatBatcherTest {
                 ++offset,
                 0,
                 new Register(
-                        RegistryTestData.registration(key, ServiceInstanceStatus.UP, new LeaseTerms(1_000, 3_000))));
+                        RegistryTestData.registration(
+                                key, ServiceInstanceStatus.UP, new LeaseTerms(1_000, 3_000))));
         machine.publish(offset);
         return Objects.requireNonNull(table.find(key));
     }
@@ -97,8 +98,11 @@ class HeartbeatBatcherTest {
         List<Boolean> complete = new ArrayList<>();
         while (told.size() < all + 3_000) {
             HeartbeatBatch word = batches(100).getFirst();
-            assertThat(word.heartbeats()).isNotEmpty().hasSizeLessThanOrEqualTo(HeartbeatBatcher.MAX_BATCH_ENTRIES);
-            assertThat(new HeartbeatBatchCodec().write(word).remaining()).isLessThan(PeerRpc.MAX_BYTES);
+            assertThat(word.heartbeats())
+                    .isNotEmpty()
+                    .hasSizeLessThanOrEqualTo(HeartbeatBatcher.MAX_BATCH_ENTRIES);
+            assertThat(new HeartbeatBatchCodec().write(word).remaining())
+                    .isLessThan(PeerRpc.MAX_BYTES);
             word.heartbeats().forEach(heartbeat -> told.add(heartbeat.key()));
             complete.add(word.complete());
             batcher.onResponse(2, true);

@@ -13,7 +13,8 @@ import java.util.function.UnaryOperator;
 /// An RPC transport that alters outgoing heartbeat batches, to plant bugs.
 ///
 /// @param tamperer maps a batch to the one that is sent
-record BatchTamperingTransport(RpcTransport delegate, UnaryOperator<HeartbeatBatch> tamperer) implements RpcTransport {
+record BatchTamperingTransport(RpcTransport delegate, UnaryOperator<HeartbeatBatch> tamperer)
+        implements RpcTransport {
 
     @Override
     public int self() {

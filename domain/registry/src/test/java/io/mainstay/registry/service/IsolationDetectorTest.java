@@ -17,7 +17,8 @@ class IsolationDetectorTest {
     private static final int GROUP = 7;
     private static final InstanceKey KEY = new InstanceKey("default", "ORDERS", "one");
 
-    private final IsolationDetector detector = new IsolationDetector(Duration.ofSeconds(10), Set.of("strict"));
+    private final IsolationDetector detector =
+            new IsolationDetector(Duration.ofSeconds(10), Set.of("strict"));
 
     private static long at(int seconds) {
         // Monotonic time may be negative.
@@ -37,7 +38,9 @@ class IsolationDetectorTest {
         assertThat(detector.decide(GROUP, KEY, at(10))).isEqualTo(Decision.PROPOSE);
         assertThat(detector.decide(GROUP, KEY, at(11))).isEqualTo(Decision.REDIRECT);
         assertThat(detector.decide(GROUP, KEY, at(41))).isEqualTo(Decision.ACCEPT_PROVISIONALLY);
-        assertThat(detector.decide(GROUP, KEY, at(400))).as("forgotten").isEqualTo(Decision.REDIRECT);
+        assertThat(detector.decide(GROUP, KEY, at(400)))
+                .as("forgotten")
+                .isEqualTo(Decision.REDIRECT);
         leader(1, 401);
         assertThat(detector.decide(GROUP, KEY, at(401))).isEqualTo(Decision.PROPOSE);
         assertThat(detector.isRecovering(GROUP, at(460))).isTrue();
@@ -49,7 +52,11 @@ class IsolationDetectorTest {
         leader(-1, 0);
         InstanceKey strict = new InstanceKey("strict", "ORDERS", "one");
         assertThat(detector.decide(GROUP, strict, at(20))).isEqualTo(Decision.PROPOSE);
-        assertThat(new IsolationDetector(Duration.ZERO, Set.of(IsolationDetector.ALL_NAMESPACES)).allowsProvisional("default")).isFalse();
+        assertThat(
+                        new IsolationDetector(
+                                        Duration.ZERO, Set.of(IsolationDetector.ALL_NAMESPACES))
+                                .allowsProvisional("default"))
+                .isFalse();
     }
 
     @Test

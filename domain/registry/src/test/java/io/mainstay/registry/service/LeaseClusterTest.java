@@ -75,7 +75,8 @@ class LeaseClusterTest {
         homeless.forEach(client -> client.node = 2);
         cluster.run(60_000);
         assertThat(cluster.evictedAt).containsOnlyKeys(lost.key);
-        assertThat(livedFor(lost)).isLessThan(1_000 + PeerHeartbeatTracker.PEER_TIMEOUT_MS + 3_000 + 6_000 + 300);
+        assertThat(livedFor(lost))
+                .isLessThan(1_000 + PeerHeartbeatTracker.PEER_TIMEOUT_MS + 3_000 + 6_000 + 300);
     }
 
     @Test
@@ -130,7 +131,10 @@ class LeaseClusterTest {
         for (int group = 0; group < SimulatedLeaseCluster.GROUPS; group++) {
             Client client =
                     cluster.add(
-                            SimulatedLeaseCluster.serviceIn(group, group), "moving", SHORT, 1 + group % 3);
+                            SimulatedLeaseCluster.serviceIn(group, group),
+                            "moving",
+                            SHORT,
+                            1 + group % 3);
             client.session = "a" + group;
         }
         cluster.run(5_350);
@@ -150,7 +154,8 @@ class LeaseClusterTest {
     @Test
     void sessionEndEvictsInstanceOnAnyLeader() {
         for (int group = 0; group < SimulatedLeaseCluster.GROUPS; group++) {
-            cluster.add(SimulatedLeaseCluster.serviceIn(group, group), "s", SHORT, 2).session = "s" + group;
+            cluster.add(SimulatedLeaseCluster.serviceIn(group, group), "s", SHORT, 2).session =
+                    "s" + group;
         }
         cluster.run(3_000);
         for (Client client : cluster.clients.values()) {
@@ -310,7 +315,8 @@ class LeaseClusterTest {
             cluster.run(100);
             assertThat(shown).hasSize(1);
             assertThat(shown.getFirst()).hasSize(12);
-            assertThat(shown.getFirst().stream().filter(one -> !one.suspendReason().isEmpty())).hasSize(9);
+            assertThat(shown.getFirst().stream().filter(one -> !one.suspendReason().isEmpty()))
+                    .hasSize(9);
             assertThat(shown.getFirst().getLast().remainingMs()).isNegative();
         }
         List<Boolean> released = new ArrayList<>();
@@ -367,7 +373,8 @@ class LeaseClusterTest {
                     "10.0.0.9";
         }
         for (int i = 0; i < 12; i++) {
-            cluster.add(SimulatedLeaseCluster.serviceIn(1 + i % 2, 1), "i" + i, SHORT, 1 + i % 3).address =
+            cluster.add(SimulatedLeaseCluster.serviceIn(1 + i % 2, 1), "i" + i, SHORT, 1 + i % 3)
+                            .address =
                     "10.0.0." + i % 4;
         }
         cluster.run(10_000);

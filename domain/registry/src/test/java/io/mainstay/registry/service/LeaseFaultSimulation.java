@@ -28,7 +28,8 @@ final class LeaseFaultSimulation {
 
     private LeaseFaultSimulation(long seed, UnaryOperator<HeartbeatBatch> tamperer) {
         random = new SplittableRandom(seed);
-        cluster = new SimulatedLeaseCluster(3, ProtectionConfig.DEFAULT.withEnabled(false), tamperer);
+        cluster =
+                new SimulatedLeaseCluster(3, ProtectionConfig.DEFAULT.withEnabled(false), tamperer);
     }
 
     /// Runs one seed and returns the violations: live instances that were evicted, and dead ones
@@ -70,7 +71,9 @@ final class LeaseFaultSimulation {
                                 : client.key + " is dead but was not evicted");
             }
         }
-        return violations.isEmpty() ? violations : Stream.of(violations, history).flatMap(List::stream).toList();
+        return violations.isEmpty()
+                ? violations
+                : Stream.of(violations, history).flatMap(List::stream).toList();
     }
 
     private void trace(String format, Object... parts) {

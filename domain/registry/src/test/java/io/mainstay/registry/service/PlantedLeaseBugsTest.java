@@ -68,7 +68,8 @@ class PlantedLeaseBugsTest {
             }
         };
 
-        private static HeartbeatBatch with(HeartbeatBatch batch, long sentNanos, List<Heartbeat> heartbeats) {
+        private static HeartbeatBatch with(
+                HeartbeatBatch batch, long sentNanos, List<Heartbeat> heartbeats) {
             return new HeartbeatBatch(
                     sentNanos,
                     batch.complete(),
@@ -88,7 +89,9 @@ class PlantedLeaseBugsTest {
             List<String> violations = LeaseFaultSimulation.run(seed, bug);
             if (!violations.isEmpty()) {
                 System.out.printf("%s: seed %d: %s%n", bug, seed, violations.getFirst());
-                assertThat(LeaseFaultSimulation.run(seed, batch -> batch)).as("without it").isEmpty();
+                assertThat(LeaseFaultSimulation.run(seed, batch -> batch))
+                        .as("without it")
+                        .isEmpty();
                 return;
             }
         }

@@ -16,9 +16,9 @@ import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.ChangeOutcome.Done;
 import io.mainstay.registry.api.ChangeOutcome.Rejected;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.RenewOutcome;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.lease.InstanceProbe;
 
 import org.junit.jupiter.api.AfterEach;
@@ -54,7 +54,8 @@ class RegistryDiskFaultTest {
         registry =
                 RegistryService.open(
                         platform,
-                        new RegistryGroups(() -> groups, () -> SlotMap.evenOver(GroupKind.SERVICES, 1)),
+                        new RegistryGroups(
+                                () -> groups, () -> SlotMap.evenOver(GroupKind.SERVICES, 1)),
                         RegistryConfig.DEFAULT,
                         InstanceProbe.NONE);
         groups =
@@ -81,7 +82,8 @@ class RegistryDiskFaultTest {
         journal.close();
     }
 
-    private static ChangeOutcome awaitOutcome(Consumer<Consumer<ChangeOutcome>> call) throws Exception {
+    private static ChangeOutcome awaitOutcome(Consumer<Consumer<ChangeOutcome>> call)
+            throws Exception {
         CompletableFuture<ChangeOutcome> outcome = new CompletableFuture<>();
         call.accept(outcome::complete);
         return outcome.get(60, TimeUnit.SECONDS);
@@ -91,7 +93,8 @@ class RegistryDiskFaultTest {
         return awaitOutcome(
                 done ->
                         registry.register(
-                                RegistryTestData.registration(key, ServiceInstanceStatus.UP, LEASE), done));
+                                RegistryTestData.registration(key, ServiceInstanceStatus.UP, LEASE),
+                                done));
     }
 
     private void assertReadsStillWork() {

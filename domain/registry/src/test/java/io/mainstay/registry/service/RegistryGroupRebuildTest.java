@@ -17,11 +17,11 @@ import io.mainstay.registry.RegistryTestData;
 import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.ChangeOutcome.Done;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.LeaseTerms;
-import io.mainstay.registry.api.ServiceRegistry.Subscription;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.RenewOutcome;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ServiceRegistry.Subscription;
 import io.mainstay.registry.lease.InstanceProbe;
 
 import org.junit.jupiter.api.AfterEach;
@@ -60,7 +60,8 @@ class RegistryGroupRebuildTest {
                 RegistryService.open(
                         platform,
                         new RegistryGroups(
-                                () -> groups, () -> SlotMap.evenOver(GroupKind.SERVICES, DATA_GROUPS)),
+                                () -> groups,
+                                () -> SlotMap.evenOver(GroupKind.SERVICES, DATA_GROUPS)),
                         RegistryConfig.DEFAULT,
                         InstanceProbe.NONE);
         groups =
@@ -102,7 +103,9 @@ class RegistryGroupRebuildTest {
 
     private CompletableFuture<ChangeOutcome> register(InstanceKey key) {
         CompletableFuture<ChangeOutcome> outcome = new CompletableFuture<>();
-        registry.register(RegistryTestData.registration(key, ServiceInstanceStatus.UP, LEASE), outcome::complete);
+        registry.register(
+                RegistryTestData.registration(key, ServiceInstanceStatus.UP, LEASE),
+                outcome::complete);
         return outcome;
     }
 

@@ -17,18 +17,18 @@ import io.mainstay.registry.api.ChangeOutcome.Done;
 import io.mainstay.registry.api.ChangeOutcome.NotFound;
 import io.mainstay.registry.api.ChangeOutcome.Rejected;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
-import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.InstanceRegistration;
-import io.mainstay.registry.api.ServiceRegistry.Subscription;
+import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.RegistryTotals;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.RenewOutcome;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ServiceRegistry.Subscription;
 import io.mainstay.registry.lease.InstanceProbe;
-import io.mainstay.registry.session.RegistrySessionConnection;
 import io.mainstay.registry.session.RegistrySession;
-import io.mainstay.registry.session.RegistrySessionTerms;
+import io.mainstay.registry.session.RegistrySessionConnection;
 import io.mainstay.registry.session.RegistrySessionManager;
+import io.mainstay.registry.session.RegistrySessionTerms;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -69,7 +69,8 @@ class RegistryServiceTest {
                 RegistryService.open(
                         platform,
                         new RegistryGroups(
-                                () -> groups, () -> SlotMap.evenOver(GroupKind.SERVICES, DATA_GROUPS)),
+                                () -> groups,
+                                () -> SlotMap.evenOver(GroupKind.SERVICES, DATA_GROUPS)),
                         RegistryConfig.DEFAULT,
                         InstanceProbe.NONE);
         groups =
@@ -94,14 +95,16 @@ class RegistryServiceTest {
         journal.close();
     }
 
-    private static ChangeOutcome awaitOutcome(Consumer<Consumer<ChangeOutcome>> call) throws Exception {
+    private static ChangeOutcome awaitOutcome(Consumer<Consumer<ChangeOutcome>> call)
+            throws Exception {
         CompletableFuture<ChangeOutcome> outcome = new CompletableFuture<>();
         call.accept(outcome::complete);
         return outcome.get(60, TimeUnit.SECONDS);
     }
 
     private ChangeOutcome register(InstanceKey key, LeaseTerms lease) throws Exception {
-        InstanceRegistration registration = RegistryTestData.registration(key, ServiceInstanceStatus.UP, lease);
+        InstanceRegistration registration =
+                RegistryTestData.registration(key, ServiceInstanceStatus.UP, lease);
         return awaitOutcome(done -> registry.register(registration, done));
     }
 
@@ -110,7 +113,9 @@ class RegistryServiceTest {
         assertThat(register(new InstanceKey("../x", "A", "a"), LONG))
                 .isInstanceOfSatisfying(
                         ChangeOutcome.Rejected.class,
-                        refused -> assertThat(refused.message()).contains("A namespace must have 1 to 64"));
+                        refused ->
+                                assertThat(refused.message())
+                                        .contains("A namespace must have 1 to 64"));
         int max = RegistryConfig.DEFAULT.limits().maxNamespaces();
         List<CompletableFuture<ChangeOutcome>> together = new ArrayList<>();
         for (int i = 0; i < max + 20; i++) {
@@ -143,7 +148,11 @@ class RegistryServiceTest {
         assertThat(registry.instance(key)).isPresent();
         assertThat(registry.renew(key, 0)).isEqualTo(RenewOutcome.RENEWED);
         assertThat(registry.renew(key, 5)).isEqualTo(RenewOutcome.STALE_REGISTRATION);
-        assertThat(awaitOutcome(done -> registry.override(key, ServiceInstanceStatus.OUT_OF_SERVICE, done)))
+        assertThat(
+                        awaitOutcome(
+                                done ->
+                                        registry.override(
+                                                key, ServiceInstanceStatus.OUT_OF_SERVICE, done)))
                 .isInstanceOf(Done.class);
         assertThat(registry.view("default").statusCounts())
                 .containsOnlyKeys(ServiceInstanceStatus.OUT_OF_SERVICE);
@@ -159,7 +168,9 @@ class RegistryServiceTest {
         for (int i = 0; i < 500; i++) {
             InstanceKey key = RegistryTestData.key("S" + i % 20, "i" + i);
             CompletableFuture<ChangeOutcome> one = new CompletableFuture<>();
-            registry.register(RegistryTestData.registration(key, ServiceInstanceStatus.UP, LONG), one::complete);
+            registry.register(
+                    RegistryTestData.registration(key, ServiceInstanceStatus.UP, LONG),
+                    one::complete);
             all.add(one);
         }
         for (CompletableFuture<ChangeOutcome> one : all) {
@@ -215,7 +226,8 @@ class RegistryServiceTest {
     void oversizedOrInvalidInputIsRejectedWithMessage() throws Exception {
         assertThat(register(RegistryTestData.key("ORDER\n", "one"), LONG))
                 .isInstanceOfSatisfying(
-                        Rejected.class, refused -> assertThat(refused.message()).contains("control"));
+                        Rejected.class,
+                        refused -> assertThat(refused.message()).contains("control"));
         TreeMap<String, String> many = new TreeMap<>();
         for (int i = 0; i <= 1_000; i++) {
             many.put("k" + i, "v");
@@ -228,7 +240,8 @@ class RegistryServiceTest {
 
     @Test
     void protectionSwitchSurvivesRestart() throws Exception {
-        assertThat(awaitOutcome(done -> registry.enableProtection(false, done))).isInstanceOf(Done.class);
+        assertThat(awaitOutcome(done -> registry.enableProtection(false, done)))
+                .isInstanceOf(Done.class);
         close();
         open();
         await().atMost(Duration.ofSeconds(60)).until(() -> !registry.protection().enabled());
@@ -238,12 +251,16 @@ class RegistryServiceTest {
     void sessionWithoutGracePeriodEndsWithItsConnection() throws Exception {
         // This session manager is never ticked.
         RegistrySessionManager sessions =
-                new RegistrySessionManager(registry, registry::evict, RealPlatform.at(directory).clock(), 10);
+                new RegistrySessionManager(
+                        registry, registry::evict, RealPlatform.at(directory).clock(), 10);
         RegistrySessionConnection connection = () -> {};
-        RegistrySession session = sessions.open("a", "default", "", new RegistrySessionTerms(LONG, 0), connection);
+        RegistrySession session =
+                sessions.open("a", "default", "", new RegistrySessionTerms(LONG, 0), connection);
         InstanceKey key = RegistryTestData.key("ORDERS", "a");
         CompletableFuture<ChangeOutcome> registered = new CompletableFuture<>();
-        session.register(RegistryTestData.registration(key, ServiceInstanceStatus.UP, LONG), registered::complete);
+        session.register(
+                RegistryTestData.registration(key, ServiceInstanceStatus.UP, LONG),
+                registered::complete);
         assertThat(registered.orTimeout(60, TimeUnit.SECONDS).join()).isInstanceOf(Done.class);
         session.onDisconnected(connection);
         await().atMost(Duration.ofSeconds(60)).until(() -> registry.instance(key).isEmpty());
@@ -254,8 +271,10 @@ class RegistryServiceTest {
     @Test
     void endedSessionEvictsOnlyInstancesItStillHolds() throws Exception {
         var clock = RealPlatform.at(directory).clock();
-        RegistrySessionManager first = new RegistrySessionManager(registry, registry::evict, clock, 10);
-        RegistrySessionManager second = new RegistrySessionManager(registry, registry::evict, clock, 10);
+        RegistrySessionManager first =
+                new RegistrySessionManager(registry, registry::evict, clock, 10);
+        RegistrySessionManager second =
+                new RegistrySessionManager(registry, registry::evict, clock, 10);
         RegistrySessionConnection before = () -> {};
         RegistrySessionTerms terms = new RegistrySessionTerms(LONG, 0);
         RegistrySession left = first.open("client", "default", "", terms, before);
@@ -266,7 +285,8 @@ class RegistryServiceTest {
                     .isInstanceOf(Done.class);
         }
         RegistrySession now = second.open("client", "default", "", terms, () -> {});
-        assertThat(awaitOutcome(done -> now.register(of("client", moved), done))).isInstanceOf(Done.class);
+        assertThat(awaitOutcome(done -> now.register(of("client", moved), done)))
+                .isInstanceOf(Done.class);
 
         left.onDisconnected(before);
         await().atMost(Duration.ofSeconds(60)).until(() -> registry.instance(forgotten).isEmpty());
@@ -276,6 +296,7 @@ class RegistryServiceTest {
     }
 
     private static InstanceRegistration of(String client, InstanceKey key) {
-        return RegistryTestData.heldBy(client, RegistryTestData.registration(key, ServiceInstanceStatus.UP, LONG));
+        return RegistryTestData.heldBy(
+                client, RegistryTestData.registration(key, ServiceInstanceStatus.UP, LONG));
     }
 }

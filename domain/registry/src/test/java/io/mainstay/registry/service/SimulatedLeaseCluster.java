@@ -6,15 +6,15 @@ import io.mainstay.platform.Clock;
 import io.mainstay.platform.sim.SimClock;
 import io.mainstay.registry.RegistryTestData;
 import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.LeaseHolder;
-import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
-import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.LeaseHolder;
+import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.command.RegistryCommand;
+import io.mainstay.registry.lease.InstanceProbe;
 import io.mainstay.registry.lease.LeaseSlot;
 import io.mainstay.registry.lease.LeaseTable;
-import io.mainstay.registry.lease.InstanceProbe;
 import io.mainstay.registry.lease.ProtectionConfig;
 import io.mainstay.registry.relay.HeartbeatBatch;
 import io.mainstay.registry.state.RegistryMachine;
@@ -134,7 +134,8 @@ final class SimulatedLeaseCluster {
 
     /// @param tamperer maps each batch to the one that is sent; the identity, unless a bug is
     ///     planted
-    SimulatedLeaseCluster(int size, ProtectionConfig config, UnaryOperator<HeartbeatBatch> tamperer) {
+    SimulatedLeaseCluster(
+            int size, ProtectionConfig config, UnaryOperator<HeartbeatBatch> tamperer) {
         this.tamperer = tamperer;
         link = new InProcessNodes(clock, size);
         for (int id = 1; id <= size; id++) {
@@ -194,7 +195,9 @@ final class SimulatedLeaseCluster {
         client.node = at;
         client.nextHeartbeat = now() + Math.floorMod(key.hashCode(), lease.intervalMs());
         clients.put(key, client);
-        apply(new RegistryCommand.Register(RegistryTestData.registration(key, ServiceInstanceStatus.UP, lease)));
+        apply(
+                new RegistryCommand.Register(
+                        RegistryTestData.registration(key, ServiceInstanceStatus.UP, lease)));
         heartbeat(client);
         return client;
     }
@@ -243,7 +246,9 @@ final class SimulatedLeaseCluster {
         LeaseSlot slot = node(at).table.find(client.key);
         node(at).leases
                 .onSessionEnded(
-                        client.key, slot == null ? 0 : slot.registration(), new LeaseHolder(0, session));
+                        client.key,
+                        slot == null ? 0 : slot.registration(),
+                        new LeaseHolder(0, session));
     }
 
     private void heartbeat(Client client) {
@@ -260,7 +265,8 @@ final class SimulatedLeaseCluster {
         if (slot == null || !slot.renew(node.nodeClock.nanoTime())) {
             return false;
         }
-        node.leases.onHeartbeat(slot, new ClientOrigin(client.address).withHolder(new LeaseHolder(0, session)));
+        node.leases.onHeartbeat(
+                slot, new ClientOrigin(client.address).withHolder(new LeaseHolder(0, session)));
         return true;
     }
 

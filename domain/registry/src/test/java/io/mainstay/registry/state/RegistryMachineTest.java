@@ -7,21 +7,21 @@ import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.ChangeOutcome.Done;
 import io.mainstay.registry.api.ChangeOutcome.NotFound;
 import io.mainstay.registry.api.ChangeOutcome.Rejected;
-import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.LeaseTerms;
-import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegistryView;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.command.RegistryCommand;
 import io.mainstay.registry.command.RegistryCommand.Cancel;
 import io.mainstay.registry.command.RegistryCommand.ClearOverride;
 import io.mainstay.registry.command.RegistryCommand.EnableProtection;
 import io.mainstay.registry.command.RegistryCommand.Evict;
+import io.mainstay.registry.command.RegistryCommand.OverrideWeight;
 import io.mainstay.registry.command.RegistryCommand.PutMetadata;
 import io.mainstay.registry.command.RegistryCommand.Register;
-import io.mainstay.registry.command.RegistryCommand.OverrideWeight;
 import io.mainstay.registry.command.RegistryCommandCodec;
 import io.mainstay.registry.command.StringPool;
 import io.mainstay.registry.view.RegistryViews;
@@ -59,7 +59,8 @@ class RegistryMachineTest {
         TreeMap<InstanceKey, ServiceInstanceStatus> overrides = new TreeMap<>();
         long sequence = 0;
         for (long offset = 1; offset <= 2_000; offset++) {
-            InstanceKey key = RegistryTestData.key("S" + random.nextInt(4), "i" + random.nextInt(12));
+            InstanceKey key =
+                    RegistryTestData.key("S" + random.nextInt(4), "i" + random.nextInt(12));
             RegistryCommand command = command(random, key, offset);
             RegistryCommand read =
                     RegistryCommandCodec.decode(1, RegistryCommandCodec.encode(command), texts);
@@ -86,7 +87,8 @@ class RegistryMachineTest {
                         registrations.put(key, offset);
                         ServiceInstanceStatus said = registration.declared();
                         boolean questioned =
-                                said == ServiceInstanceStatus.UP || said == ServiceInstanceStatus.OUT_OF_SERVICE;
+                                said == ServiceInstanceStatus.UP
+                                        || said == ServiceInstanceStatus.OUT_OF_SERVICE;
                         statuses.put(key, questioned ? overrides.getOrDefault(key, said) : said);
                     }
                     case Cancel _, Evict _ -> {
@@ -162,7 +164,9 @@ class RegistryMachineTest {
                         view.recent().stream()
                                 .filter(change -> change.kind() != RegistryView.Kind.DELETED)
                                 .map(RegistryView.Change::instance)
-                                .collect(Collectors.toMap(RegisteredInstance::key, Function.identity())))
+                                .collect(
+                                        Collectors.toMap(
+                                                RegisteredInstance::key, Function.identity())))
                 .allSatisfy((key, instance) -> assertThat(views.instance(key)).contains(instance));
         return view.sequence();
     }
@@ -170,9 +174,16 @@ class RegistryMachineTest {
     @Test
     void olderRegistrationKeepsNewerDataButRestartsLease() {
         InstanceKey key = RegistryTestData.key("A", "1");
-        machine.apply(5, 50, new Register(RegistryTestData.registration(key, ServiceInstanceStatus.UP, LEASE, 9)));
         machine.apply(
-                6, 60, new Register(RegistryTestData.registration(key, ServiceInstanceStatus.DOWN, LEASE, 8)));
+                5,
+                50,
+                new Register(
+                        RegistryTestData.registration(key, ServiceInstanceStatus.UP, LEASE, 9)));
+        machine.apply(
+                6,
+                60,
+                new Register(
+                        RegistryTestData.registration(key, ServiceInstanceStatus.DOWN, LEASE, 8)));
         machine.publish(6);
         assertThat(views.instance(key))
                 .hasValueSatisfying(
@@ -185,7 +196,8 @@ class RegistryMachineTest {
     @Test
     void operatorWeightLastsUntilCleared() {
         InstanceKey key = RegistryTestData.key("A", "1");
-        Register register = new Register(RegistryTestData.registration(key, ServiceInstanceStatus.UP, LEASE));
+        Register register =
+                new Register(RegistryTestData.registration(key, ServiceInstanceStatus.UP, LEASE));
         int own = register.registration().weight();
         machine.apply(5, 50, register);
         machine.apply(6, 60, new OverrideWeight(key, 7));
@@ -209,7 +221,10 @@ class RegistryMachineTest {
     @Test
     void deltaReadersContinueAfterRestore() {
         InstanceKey key = RegistryTestData.key("A", "1");
-        machine.apply(5, 50, new Register(RegistryTestData.registration(key, ServiceInstanceStatus.UP, LEASE)));
+        machine.apply(
+                5,
+                50,
+                new Register(RegistryTestData.registration(key, ServiceInstanceStatus.UP, LEASE)));
         RegistryViews after = new RegistryViews(180_000);
         RegistryMachine restored = new RegistryMachine(after);
         restored.restore(1, ByteBuffer.wrap(snapshot(machine)));
@@ -224,7 +239,8 @@ class RegistryMachineTest {
                 1,
                 1_000,
                 new Register(
-                        RegistryTestData.registration(RegistryTestData.key("A", "1"), ServiceInstanceStatus.UP, LEASE)));
+                        RegistryTestData.registration(
+                                RegistryTestData.key("A", "1"), ServiceInstanceStatus.UP, LEASE)));
         machine.publish(1);
         long sequence = views.view("default").sequence();
         views.prune(181_000);
@@ -237,7 +253,8 @@ class RegistryMachineTest {
     @Test
     void unusedNamespaceIsDroppedAndSequenceNeverDecreases() {
         InstanceKey key = new InstanceKey("team-a", "A", "1");
-        Register register = new Register(RegistryTestData.registration(key, ServiceInstanceStatus.UP, LEASE));
+        Register register =
+                new Register(RegistryTestData.registration(key, ServiceInstanceStatus.UP, LEASE));
         machine.apply(1, 1_000, register);
         machine.apply(2, 2_000, new Cancel(key));
         machine.publish(2);

@@ -2,13 +2,13 @@ package io.mainstay.registry.state;
 
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.SimHost;
+import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.registry.RegistryTestData;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.command.RegistryCommand;
 import io.mainstay.registry.command.RegistryCommand.Cancel;
 import io.mainstay.registry.command.RegistryCommand.ClearOverride;
@@ -59,7 +59,8 @@ class RegistrySimulationTest {
         }
 
         private static RegistryCommand change(long number, RandomGenerator random) {
-            InstanceKey key = RegistryTestData.key("S" + random.nextInt(4), "i" + random.nextInt(8));
+            InstanceKey key =
+                    RegistryTestData.key("S" + random.nextInt(4), "i" + random.nextInt(8));
             ServiceInstanceStatus status = STATUSES[random.nextInt(STATUSES.length)];
             return switch (random.nextInt(9)) {
                 case 0 -> new Cancel(key);

@@ -3,16 +3,16 @@ package io.mainstay.registry.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.registry.RegistryTestData;
-import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
-import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
 import io.mainstay.registry.command.RegistryCommand;
+import io.mainstay.registry.state.InstanceTransitions;
 import io.mainstay.registry.state.RegistryMachine;
 import io.mainstay.registry.state.ServiceName;
-import io.mainstay.registry.state.InstanceTransitions;
 
 import org.junit.jupiter.api.Test;
 
@@ -36,10 +36,12 @@ class ProvisionalInstanceOverlayTest {
         ServiceInstancesView there = views.view(name.namespace()).service(name.service());
         return there != null
                 ? there
-                : new ServiceInstancesView(name.namespace(), name.service(), offset, List.of(), Map.of());
+                : new ServiceInstancesView(
+                        name.namespace(), name.service(), offset, List.of(), Map.of());
     }
 
-    private static InstanceRegistration registration(InstanceKey key, ServiceInstanceStatus status, long stamp) {
+    private static InstanceRegistration registration(
+            InstanceKey key, ServiceInstanceStatus status, long stamp) {
         return RegistryTestData.registration(key, status, new LeaseTerms(1_000, 3_000), stamp);
     }
 

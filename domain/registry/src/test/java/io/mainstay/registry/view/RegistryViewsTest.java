@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.registry.RegistryTestData;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.RegistryView;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.command.RegistryCommand.Cancel;
 import io.mainstay.registry.command.RegistryCommand.Register;
 import io.mainstay.registry.state.RegistryMachine;

@@ -31,7 +31,8 @@ public final class AclSet {
     ///
     /// @param principal in the format of [KafkaAcl#principal]
     /// @param host the client's address
-    public boolean isAllowed(String principal, String host, byte operation, byte resource, String name) {
+    public boolean isAllowed(
+            String principal, String host, byte operation, byte resource, String name) {
         boolean hasNoAcls = true;
         boolean isAllowed = false;
         for (KafkaAcl acl : all) {

@@ -21,7 +21,8 @@ public interface ConsumerGroupAdmin {
     /// Resets a group's committed offsets for a topic. The group must have no active consumers.
     ///
     /// @param dryRun computes the new offsets without committing them
-    CompletableFuture<ResetOutcome> resetOffsets(String name, TopicView topic, ResetTarget to, boolean dryRun);
+    CompletableFuture<ResetOutcome> resetOffsets(
+            String name, TopicView topic, ResetTarget to, boolean dryRun);
 
     /// The target of an offset reset. An out-of-range offset is clamped to the partition's range.
     sealed interface ResetTarget {

@@ -25,7 +25,11 @@ public enum GroupSetting {
             60_000,
             "Time for which a member holds an acquired record before it is redelivered."),
     SHARE_DELIVERY_LIMIT(
-            "share.delivery.count.limit", "5", 2, 10, "Maximum number of delivery attempts per record."),
+            "share.delivery.count.limit",
+            "5",
+            2,
+            10,
+            "Maximum number of delivery attempts per record."),
     SHARE_SESSION_MS(
             "share.session.timeout.ms",
             "45000",
@@ -84,7 +88,12 @@ public enum GroupSetting {
     }
 
     GroupSetting(
-            String key, String defaultValue, List<String> choices, int min, int max, String description) {
+            String key,
+            String defaultValue,
+            List<String> choices,
+            int min,
+            int max,
+            String description) {
         this.key = key;
         this.defaultValue = defaultValue;
         this.choices = choices;
@@ -144,7 +153,8 @@ public enum GroupSetting {
         if (!isNumber()) {
             return choices.contains(value)
                     ? null
-                    : "Invalid %s: '%s' (allowed: %s)".formatted(key, value, String.join(", ", choices));
+                    : "Invalid %s: '%s' (allowed: %s)"
+                            .formatted(key, value, String.join(", ", choices));
         }
         boolean isInteger = value.matches("\\d{1,9}");
         int number = isInteger ? Integer.parseInt(value) : 0;

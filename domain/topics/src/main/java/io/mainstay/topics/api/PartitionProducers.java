@@ -28,7 +28,8 @@ public interface PartitionProducers {
     ///     this epoch
     /// @param lastWriteMs the Unix time of its last batch
     /// @param transactionStartOffset the first offset of its open transaction; -1 if none is open
-    record ActiveProducer(Producer producer, int lastSequence, long lastWriteMs, long transactionStartOffset) {}
+    record ActiveProducer(
+            Producer producer, int lastSequence, long lastWriteMs, long transactionStartOffset) {}
 
     enum AbortResult {
         DONE,

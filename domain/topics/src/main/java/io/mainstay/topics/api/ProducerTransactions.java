@@ -31,7 +31,8 @@ public interface ProducerTransactions {
     /// @param timeoutMs a transaction that stays open for longer is aborted
     /// @param expected the producer's id and epoch if it is recovering from an error;
     ///     [Producer#NONE] for a new instance
-    CompletableFuture<Outcome> initProducer(String transactionalId, int timeoutMs, Producer expected);
+    CompletableFuture<Outcome> initProducer(
+            String transactionalId, int timeoutMs, Producer expected);
 
     /// Adds partitions to the producer's transaction, and opens it if necessary. The producer may
     /// then write to them.
@@ -39,7 +40,10 @@ public interface ProducerTransactions {
     /// @param partitions ids of topic partitions
     /// @param groups the consumer groups whose offsets it will commit
     CompletableFuture<Outcome> addPartitions(
-            String transactionalId, Producer producer, Collection<Long> partitions, Collection<String> groups);
+            String transactionalId,
+            Producer producer,
+            Collection<Long> partitions,
+            Collection<String> groups);
 
     /// Commits or aborts the transaction. Consumers see the result when this completes.
     ///

@@ -3,7 +3,8 @@ package io.mainstay.topics.api;
 /// Identifies a share-partition: one topic partition as consumed by one share group.
 ///
 /// @param partition the partition id, see [TopicView#partitionId]
-public record ShareGroupPartition(String group, long partition) implements Comparable<ShareGroupPartition> {
+public record ShareGroupPartition(String group, long partition)
+        implements Comparable<ShareGroupPartition> {
 
     @Override
     public int compareTo(ShareGroupPartition other) {

@@ -53,7 +53,8 @@ public enum TopicSetting {
             "How far a producer's timestamp may be in the past; -1: no limit."),
     COMPRESSION_TYPE(
             "compression.type",
-            AllowedValues.words(Kind.CHOICE, "producer", "uncompressed", "gzip", "snappy", "lz4", "zstd"),
+            AllowedValues.words(
+                    Kind.CHOICE, "producer", "uncompressed", "gzip", "snappy", "lz4", "zstd"),
             "producer",
             "Codec of stored batches; batches that arrive in another one are recompressed."),
     GZIP_LEVEL(
@@ -126,10 +127,12 @@ public enum TopicSetting {
     FLUSH_MS("flush.ms", AllowedValues.longs(0), "9223372036854775807"),
     INDEX_INTERVAL_BYTES("index.interval.bytes", AllowedValues.ints(0, Integer.MAX_VALUE), "4096"),
     PREALLOCATE("preallocate", AllowedValues.SWITCH, "false"),
-    SEGMENT_INDEX_BYTES("segment.index.bytes", AllowedValues.ints(4, Integer.MAX_VALUE), "10485760"),
+    SEGMENT_INDEX_BYTES(
+            "segment.index.bytes", AllowedValues.ints(4, Integer.MAX_VALUE), "10485760"),
     SEGMENT_JITTER_MS("segment.jitter.ms", AllowedValues.longs(0), "0"),
     LEADER_THROTTLED_REPLICAS("leader.replication.throttled.replicas", AllowedValues.REPLICAS, ""),
-    FOLLOWER_THROTTLED_REPLICAS("follower.replication.throttled.replicas", AllowedValues.REPLICAS, ""),
+    FOLLOWER_THROTTLED_REPLICAS(
+            "follower.replication.throttled.replicas", AllowedValues.REPLICAS, ""),
     LOCAL_RETENTION_BYTES("local.retention.bytes", AllowedValues.longs(-2), "-2"),
     LOCAL_RETENTION_MS("local.retention.ms", AllowedValues.longs(-2), "-2"),
     REMOTE_COPY_LAG_BYTES("remote.copy.lag.bytes", AllowedValues.longs(-1), "-1"),
@@ -188,7 +191,11 @@ public enum TopicSetting {
     }
 
     TopicSetting(String key, AllowedValues allowed, String defaultValue) {
-        this(key, allowed, defaultValue, "Stored and reported for compatibility; has no effect that a client can see.");
+        this(
+                key,
+                allowed,
+                defaultValue,
+                "Stored and reported for compatibility; has no effect that a client can see.");
     }
 
     public String key() {

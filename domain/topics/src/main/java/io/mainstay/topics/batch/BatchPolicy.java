@@ -24,7 +24,10 @@ public record BatchPolicy(
 
     public static BatchPolicy of(TopicView topic) {
         return new BatchPolicy(
-                Math.clamp(topic.number(TopicSetting.MAX_MESSAGE_BYTES), 0, BatchRules.MAX_BATCH_BYTES),
+                Math.clamp(
+                        topic.number(TopicSetting.MAX_MESSAGE_BYTES),
+                        0,
+                        BatchRules.MAX_BATCH_BYTES),
                 (int)
                         Math.min(
                                 topic.number(TopicSetting.MAX_DECOMPRESSED_MESSAGE_BYTES),

@@ -106,7 +106,8 @@ public final class BatchValidator {
                             errors));
         }
         boolean wrongHeader =
-                !policy.logAppendTime() && (claimsAppendTime || header.maxTimestampMs() != maxTimestamp);
+                !policy.logAppendTime()
+                        && (claimsAppendTime || header.maxTimestampMs() != maxTimestamp);
         return corrected(batch, wrongHeader);
     }
 

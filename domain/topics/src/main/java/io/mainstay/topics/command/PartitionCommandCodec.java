@@ -5,8 +5,8 @@ import io.mainstay.common.NumberedEnum;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.topics.command.PartitionCommand.Append;
 import io.mainstay.topics.command.PartitionCommand.CheckedAppend;
-import io.mainstay.topics.command.PartitionCommand.FinishCompaction;
 import io.mainstay.topics.command.PartitionCommand.Delete;
+import io.mainstay.topics.command.PartitionCommand.FinishCompaction;
 import io.mainstay.topics.command.PartitionCommand.Open;
 import io.mainstay.topics.command.PartitionCommand.Rewrite;
 import io.mainstay.topics.command.PartitionCommand.SequenceCheck;
@@ -107,7 +107,10 @@ public final class PartitionCommandCodec {
 
     public static ByteBuffer finishCompaction(
             long partition, int pass, long start, long end, int batches) {
-        return header(FINISH_COMPACTION, partition, HEADER_BYTES + 2 * Integer.BYTES + 2 * Long.BYTES)
+        return header(
+                        FINISH_COMPACTION,
+                        partition,
+                        HEADER_BYTES + 2 * Integer.BYTES + 2 * Long.BYTES)
                 .putInt(pass)
                 .putLong(start)
                 .putLong(end)
@@ -128,7 +131,8 @@ public final class PartitionCommandCodec {
     }
 
     /// Decodes a large command, see [#headerOf].
-    public static PartitionCommand decodeWithPayload(int version, ByteBuffer commandHeader, long address, int bytes) {
+    public static PartitionCommand decodeWithPayload(
+            int version, ByteBuffer commandHeader, long address, int bytes) {
         PartitionCommand command = decode(version, commandHeader, 0);
         if (command instanceof Append small) {
             return withPayload(small, address, bytes);

@@ -92,7 +92,12 @@ public sealed interface ProducerTransactionCommand {
                     write(5, name, expected, out).number(timeoutMs).number(spareId);
             case Enlist(String name, Producer producer, var partitions, var groups) ->
                     write(partitions, groups, write(6, name, producer, out));
-            case Decide(String name, Producer producer, boolean commit, boolean bump, long spareId) ->
+            case Decide(
+                            String name,
+                            Producer producer,
+                            boolean commit,
+                            boolean bump,
+                            long spareId) ->
                     write(7, name, producer, out).flag(commit).flag(bump).number(spareId);
             case Expire(String name, long spareId) -> out.number(8).text(name).number(spareId);
             case Complete(String name, long number) -> out.number(9).text(name).number(number);
@@ -130,7 +135,9 @@ public sealed interface ProducerTransactionCommand {
             case 7 -> new Decide(name, producer(in), in.flag(), in.flag(), in.number());
             case 8 -> new Expire(name, in.number());
             case 9 -> new Complete(name, in.number());
-            default -> throw new Check.InvariantViolation("Unknown producer transaction command kind " + kind);
+            default ->
+                    throw new Check.InvariantViolation(
+                            "Unknown producer transaction command kind " + kind);
         };
     }
 

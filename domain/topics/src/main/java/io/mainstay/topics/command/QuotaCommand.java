@@ -4,8 +4,8 @@ import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.FormatLevel;
-import io.mainstay.topics.api.QuotaKind;
 import io.mainstay.topics.api.QuotaEntity;
+import io.mainstay.topics.api.QuotaKind;
 import io.mainstay.topics.api.QuotaStore.Change;
 
 import org.jspecify.annotations.Nullable;

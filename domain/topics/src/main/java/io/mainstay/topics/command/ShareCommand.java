@@ -19,7 +19,8 @@ import java.util.List;
 ///
 /// @param leaderEpoch the term of the proposing leader; a term below the stored one is rejected
 /// @param progress ignored for [Kind#DELETE]
-public record ShareCommand(Kind kind, ShareGroupPartition key, int leaderEpoch, ShareProgress progress) {
+public record ShareCommand(
+        Kind kind, ShareGroupPartition key, int leaderEpoch, ShareProgress progress) {
 
     /// The format level that introduced this command.
     public static final int LEVEL = FormatLevel.CLUSTERS;

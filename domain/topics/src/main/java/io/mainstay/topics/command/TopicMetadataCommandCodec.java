@@ -130,7 +130,9 @@ public final class TopicMetadataCommandCodec {
                     case DELETE -> new Delete(name);
                     case GROW -> new Grow(name, (int) in.number());
                     case CONFIGURE -> new Configure(name, read(in));
-                    default -> throw new Check.InvariantViolation("Unknown topic command kind " + kind);
+                    default ->
+                            throw new Check.InvariantViolation(
+                                    "Unknown topic command kind " + kind);
                 };
         return legacy ? new LegacyChange(id, change) : new Change(id, change);
     }

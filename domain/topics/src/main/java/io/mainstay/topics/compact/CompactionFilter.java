@@ -36,7 +36,11 @@ public final class CompactionFilter {
 
     /// @param nowMs the raft group's time
     /// @param deleteRetentionMs how long a tombstone is retained after a pass has seen it
-    public CompactionFilter(KeyOffsetMap offsetMap, List<AbortedTransactionEntry> aborted, long nowMs, long deleteRetentionMs) {
+    public CompactionFilter(
+            KeyOffsetMap offsetMap,
+            List<AbortedTransactionEntry> aborted,
+            long nowMs,
+            long deleteRetentionMs) {
         this.offsetMap = offsetMap;
         this.nowMs = nowMs;
         this.deleteHorizonMs = nowMs + Math.min(deleteRetentionMs, Long.MAX_VALUE - nowMs);
@@ -149,8 +153,10 @@ public final class CompactionFilter {
         if (batch.isControlBatch()) {
             return true;
         }
-        TreeMap<Long, Long> abortedRanges = batch.isTransactional() ? aborted.get(batch.producerId()) : null;
-        Map.Entry<Long, Long> range = abortedRanges == null ? null : abortedRanges.floorEntry(batch.baseOffset());
+        TreeMap<Long, Long> abortedRanges =
+                batch.isTransactional() ? aborted.get(batch.producerId()) : null;
+        Map.Entry<Long, Long> range =
+                abortedRanges == null ? null : abortedRanges.floorEntry(batch.baseOffset());
         return range != null && batch.baseOffset() <= range.getValue();
     }
 

@@ -79,7 +79,9 @@ public final class CompactionPass {
             at = locations.getLast().lastOffset() + 1;
         }
         return storage.write(
-                List.of(PartitionCommandCodec.finishCompaction(view.id(), pass, view.start(), end, written)));
+                List.of(
+                        PartitionCommandCodec.finishCompaction(
+                                view.id(), pass, view.start(), end, written)));
     }
 
     /// @return the offset up to which all keys fit into the map
@@ -113,7 +115,8 @@ public final class CompactionPass {
                 continue;
             }
             ByteBuffer header =
-                    PartitionCommandCodec.rewrite(view.id(), pass, PartitionCommandCodec.headerOf(retained));
+                    PartitionCommandCodec.rewrite(
+                            view.id(), pass, PartitionCommandCodec.headerOf(retained));
             if (!flush(commands) || !storage.writeLarge(header, retained)) {
                 return false;
             }
@@ -130,7 +133,9 @@ public final class CompactionPass {
     private @Nullable ByteBuffer filterBatch(ByteBuffer batch) {
         try {
             ByteBuffer retained = filter.filter(batch);
-            return retained == null || retained.remaining() <= storage.maxBatchBytes() ? retained : batch;
+            return retained == null || retained.remaining() <= storage.maxBatchBytes()
+                    ? retained
+                    : batch;
         } catch (RuntimeException e) {
             LOG.warn(
                     "Cannot parse a batch of partition {} at offset {}; compaction keeps it unchanged",

@@ -24,7 +24,11 @@ public final class KeyOffsetMap {
 
     /// @param bytes the heap to use; the minimum is a few hundred bytes
     public KeyOffsetMap(long bytes) {
-        this.capacity = Math.clamp(bytes / (LONGS_PER_SLOT * Long.BYTES), 16, Integer.MAX_VALUE / LONGS_PER_SLOT - 1);
+        this.capacity =
+                Math.clamp(
+                        bytes / (LONGS_PER_SLOT * Long.BYTES),
+                        16,
+                        Integer.MAX_VALUE / LONGS_PER_SLOT - 1);
         this.maxKeys = (int) ((long) capacity * MAX_LOAD_QUARTERS / 4);
         this.slots = new long[capacity * LONGS_PER_SLOT];
         try {

@@ -1,7 +1,7 @@
 package io.mainstay.topics.coordinator;
 
-import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.coordinator.ConsumerGroupRpcs.EndTransactionRequest;
@@ -45,8 +45,11 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
         // A failed read sends no response, so the caller times out instead of seeing no groups.
         rpc.serve(ConsumerGroupRpcs.LIST, (node, request, done) -> local.list().thenAccept(done));
         rpc.serve(
-                ConsumerGroupRpcs.DESCRIBE, (node, name, done) -> local.describe(name).thenAccept(done));
-        rpc.serve(ConsumerGroupRpcs.RESET, (node, resetRequest, done) -> resetOffsets(resetRequest).thenAccept(done));
+                ConsumerGroupRpcs.DESCRIBE,
+                (node, name, done) -> local.describe(name).thenAccept(done));
+        rpc.serve(
+                ConsumerGroupRpcs.RESET,
+                (node, resetRequest, done) -> resetOffsets(resetRequest).thenAccept(done));
     }
 
     private static ResetOutcome rejectUnavailable() {
@@ -58,7 +61,8 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
         return topic == null
                 ? CompletableFuture.completedFuture(
                         new ResetOutcome.Rejected("Unknown topic '" + resetRequest.topic() + "'"))
-                : local.resetOffsets(resetRequest.group(), topic, resetRequest.to(), resetRequest.dryRun());
+                : local.resetOffsets(
+                        resetRequest.group(), topic, resetRequest.to(), resetRequest.dryRun());
     }
 
     /// Commits or aborts the offsets of a transaction on a remote coordinator.
@@ -68,7 +72,8 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
         return call(node, ConsumerGroupRpcs.END_TRANSACTION, end, false);
     }
 
-    private <Q, A> CompletableFuture<A> call(int node, RpcMethod<Q, A> method, Q request, A fallback) {
+    private <Q, A> CompletableFuture<A> call(
+            int node, RpcMethod<Q, A> method, Q request, A fallback) {
         CompletableFuture<A> response = new CompletableFuture<>();
         rpc.call(node, method, request, result -> response.complete(result.orElse(fallback)));
         return response;
@@ -110,7 +115,8 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
     private CompletableFuture<Details> remoteDetails(int node, String name) {
         CompletableFuture<Optional<Details>> response = new CompletableFuture<>();
         rpc.call(node, ConsumerGroupRpcs.DESCRIBE, name, response::complete);
-        return response.thenApply(details -> details.orElseThrow(ClusterConsumerGroupAdmin::unavailable));
+        return response.thenApply(
+                details -> details.orElseThrow(ClusterConsumerGroupAdmin::unavailable));
     }
 
     private static RuntimeException unavailable() {
@@ -118,10 +124,15 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
     }
 
     @Override
-    public CompletableFuture<ResetOutcome> resetOffsets(String name, TopicView topic, ResetTarget to, boolean dryRun) {
+    public CompletableFuture<ResetOutcome> resetOffsets(
+            String name, TopicView topic, ResetTarget to, boolean dryRun) {
         int node = coordinator.applyAsInt(name);
         return isLocal(node)
                 ? local.resetOffsets(name, topic, to, dryRun)
-                : call(node, ConsumerGroupRpcs.RESET, new ResetRequest(name, topic.name(), to, dryRun), rejectUnavailable());
+                : call(
+                        node,
+                        ConsumerGroupRpcs.RESET,
+                        new ResetRequest(name, topic.name(), to, dryRun),
+                        rejectUnavailable());
     }
 }

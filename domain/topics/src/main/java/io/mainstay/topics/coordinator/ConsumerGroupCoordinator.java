@@ -2,17 +2,17 @@ package io.mainstay.topics.coordinator;
 
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.platform.Platform;
+import io.mainstay.platform.Threads;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.PartitionOffsets;
-import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.ProducerTransactions.Producer;
 import io.mainstay.topics.api.ShareProgressStore;
+import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
 import io.mainstay.topics.coordinator.GroupCoordinatorPartition.Leadership;
 import io.mainstay.topics.state.ConsumerGroupsMachine;
-import io.mainstay.platform.Platform;
-import io.mainstay.platform.Threads;
 
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -168,7 +168,11 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
         this.clusterAdmin =
                 rpc == null
                         ? null
-                        : new ClusterConsumerGroupAdmin(rpc, localAdmin(), this::coordinator, coordinatorPartitions::leaders);
+                        : new ClusterConsumerGroupAdmin(
+                                rpc,
+                                localAdmin(),
+                                this::coordinator,
+                                coordinatorPartitions::leaders);
         if (rpc != null) {
             rpc.serve(
                     ConsumerGroupRpcs.END_TRANSACTION,
@@ -216,13 +220,15 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
     /// Whether a partition of [#TOPIC] has never had a record.
     private boolean isEmpty(int partition) {
         TopicView topic = knownTopics.topic(TOPIC);
-        PartitionOffsets localOffsets = topic == null ? null : topicStore.localOffsets(topic, partition);
+        PartitionOffsets localOffsets =
+                topic == null ? null : topicStore.localOffsets(topic, partition);
         return localOffsets == null || localOffsets.end() == 0;
     }
 
     /// Called on the apply thread with the initial view of topics and with each later one.
     public void onTopicsChanged(TopicsView view) {
-        TopicImage.Delta delta = TopicImage.Delta.of(knownTopics, new TopicImage(view, ++imageVersion));
+        TopicImage.Delta delta =
+                TopicImage.Delta.of(knownTopics, new TopicImage(view, ++imageVersion));
         List<GroupCoordinatorShard.DeletedTopic> deletedTopics =
                 knownTopics.all().stream()
                         .filter(topic -> view.topic(topic.id()) == null)
@@ -261,13 +267,15 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
         for (int i = 0; topic != null && i < Math.min(PARTITIONS, topic.partitions()); i++) {
             Replica replica = replicas.get(topic.raftGroups().get(i));
             int term = replica == null ? NOT_LEADER : replica.term;
-            long mirrorPartition = mirrorsToTopic ? topic.partitionId(i) : CoordinatorWriteQueue.NO_MIRROR;
+            long mirrorPartition =
+                    mirrorsToTopic ? topic.partitionId(i) : CoordinatorWriteQueue.NO_MIRROR;
             partitions
                     .get(i)
                     .onLeadership(
                             replica == null || term == NOT_LEADER
                                     ? null
-                                    : new Leadership(replica.group, replica.machine, term, mirrorPartition));
+                                    : new Leadership(
+                                            replica.group, replica.machine, term, mirrorPartition));
         }
     }
 
@@ -287,7 +295,9 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
         int leader = coordinatorPartitions.leaderOf(partition);
         return clusterAdmin == null || leader < 0 || leader == topicStore.nodeId()
                 ? offsets.endTransaction(partition, producer, commit)
-                : clusterAdmin.endTransaction(leader, new ConsumerGroupRpcs.EndTransactionRequest(partition, producer, commit));
+                : clusterAdmin.endTransaction(
+                        leader,
+                        new ConsumerGroupRpcs.EndTransactionRequest(partition, producer, commit));
     }
 
     /// Returns the id of the node that coordinates a consumer group; -1 if there is currently none.

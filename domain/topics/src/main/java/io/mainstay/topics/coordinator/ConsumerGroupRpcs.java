@@ -5,9 +5,9 @@ import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.topics.api.ConsumerGroupAdmin.Details;
 import io.mainstay.topics.api.ConsumerGroupAdmin.Group;
+import io.mainstay.topics.api.ConsumerGroupAdmin.GroupOffset;
 import io.mainstay.topics.api.ConsumerGroupAdmin.Member;
 import io.mainstay.topics.api.ConsumerGroupAdmin.OffsetChange;
-import io.mainstay.topics.api.ConsumerGroupAdmin.GroupOffset;
 import io.mainstay.topics.api.ConsumerGroupAdmin.ResetOutcome;
 import io.mainstay.topics.api.ConsumerGroupAdmin.ResetTarget;
 import io.mainstay.topics.api.ProducerTransactions.Producer;
@@ -106,10 +106,14 @@ final class ConsumerGroupRpcs {
 
     private static void write(FieldWriter out, Details details) {
         out.text(details.name()).number(details.members().size());
-        details.members().forEach(item -> out.text(item.id()).text(item.client()).text(item.host()));
+        details.members()
+                .forEach(item -> out.text(item.id()).text(item.client()).text(item.host()));
         out.number(details.offsets().size());
         for (GroupOffset item : details.offsets()) {
-            out.text(item.topic()).number(item.partition()).number(item.offset()).number(item.end());
+            out.text(item.topic())
+                    .number(item.partition())
+                    .number(item.offset())
+                    .number(item.end());
         }
     }
 
@@ -145,7 +149,9 @@ final class ConsumerGroupRpcs {
                     case 1 -> new ResetTarget.Latest();
                     case 2 -> new ResetTarget.Offset(in.number());
                     case 3 -> new ResetTarget.Since(in.number());
-                    default -> throw new IllegalArgumentException("Unknown offset reset target " + kind);
+                    default ->
+                            throw new IllegalArgumentException(
+                                    "Unknown offset reset target " + kind);
                 };
         return new ResetRequest(group, topic, to, dryRun);
     }
@@ -164,7 +170,11 @@ final class ConsumerGroupRpcs {
     private static ResetOutcome readResetOutcome(FieldReader in) {
         return in.flag()
                 ? new ResetOutcome.Done(
-                        readList(in, () -> new OffsetChange((int) in.number(), in.number(), in.number())))
+                        readList(
+                                in,
+                                () ->
+                                        new OffsetChange(
+                                                (int) in.number(), in.number(), in.number())))
                 : new ResetOutcome.Rejected(in.text());
     }
 }

@@ -115,7 +115,8 @@ record CoordinatorAssembly(
                             CoordinatorMetadataImage.class);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(
-                    "Incompatible Kafka version: cannot access GroupCoordinatorService.metadataImage", e);
+                    "Incompatible Kafka version: cannot access GroupCoordinatorService.metadataImage",
+                    e);
         }
     }
 

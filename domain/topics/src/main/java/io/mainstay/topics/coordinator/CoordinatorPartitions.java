@@ -1,9 +1,9 @@
 package io.mainstay.topics.coordinator;
 
-import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicChangeOutcome;
 import io.mainstay.topics.api.TopicSetting;
+import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
 
@@ -29,7 +29,8 @@ record CoordinatorPartitions(TopicStore topicStore, String topic, int partitions
         if (topicStore.topics().topic(topic) != null) {
             return CompletableFuture.completedFuture(true);
         }
-        return topicStore.change(
+        return topicStore
+                .change(
                         new TopicChange.Create(
                                 topic,
                                 partitions,
@@ -49,7 +50,8 @@ record CoordinatorPartitions(TopicStore topicStore, String topic, int partitions
     /// The node that leads a partition, or -1.
     int leaderOf(int partition) {
         TopicView view = topicStore.topics().topic(topic);
-        TopicStore.Leadership leadership = view == null ? null : topicStore.leadership(view, partition);
+        TopicStore.Leadership leadership =
+                view == null ? null : topicStore.leadership(view, partition);
         return leadership == null ? NONE : leadership.node();
     }
 

@@ -15,7 +15,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /// Routes the loads and writes of Kafka's coordinator runtime to each [GroupCoordinatorPartition].
-final class CoordinatorStorageAdapter implements PartitionWriter, CoordinatorLoader<CoordinatorRecord> {
+final class CoordinatorStorageAdapter
+        implements PartitionWriter, CoordinatorLoader<CoordinatorRecord> {
 
     /// A batch becomes one command, which must fit into a proposal.
     private static final int MAX_BATCH_BYTES = 900 << 10;

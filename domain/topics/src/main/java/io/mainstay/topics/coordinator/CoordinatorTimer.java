@@ -20,7 +20,8 @@ final class CoordinatorTimer implements Timer {
     private final Time time;
     private volatile Runnable wakeup = () -> {};
     private final PriorityQueue<TimerTaskEntry> tasks =
-            new PriorityQueue<>(Comparator.comparingLong((TimerTaskEntry entry) -> entry.expirationMs));
+            new PriorityQueue<>(
+                    Comparator.comparingLong((TimerTaskEntry entry) -> entry.expirationMs));
 
     CoordinatorTimer(Time time) {
         this.time = time;

@@ -3,8 +3,8 @@ package io.mainstay.topics.coordinator;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.Proposal;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.topics.command.ConsumerGroupCommand;
 import io.mainstay.topics.command.PartitionCommand.SequenceCheck;
@@ -104,11 +104,11 @@ final class CoordinatorWriteQueue {
     /// Queues a batch, and returns the number after its last record. The batch is copied.
     long append(MemoryRecords records) {
         ConsumerGroupCommand command =
-                CoordinatorRecordConverter.command(partition, written, records, mirrorPartition != NO_MIRROR);
+                CoordinatorRecordConverter.command(
+                        partition, written, records, mirrorPartition != NO_MIRROR);
         boolean marker = command.end() != TransactionEnd.NONE;
         if (queuedBytes > MAX_QUEUED_BYTES && !marker) {
-            throw new NotLeaderOrFollowerException(
-                    "Too many consumer group writes are pending");
+            throw new NotLeaderOrFollowerException("Too many consumer group writes are pending");
         }
         written += marker ? 1 : command.entries().size();
         add(
@@ -147,7 +147,8 @@ final class CoordinatorWriteQueue {
                             -1,
                             -1));
         }
-        ByteBuffer append = PartitionCommandCodec.append(mirrorPartition, term, end, records.buffer());
+        ByteBuffer append =
+                PartitionCommandCodec.append(mirrorPartition, term, end, records.buffer());
         if (transactional) {
             PartitionCommandCodec.checked(append, 0, SequenceCheck.NONE);
         }
@@ -196,11 +197,13 @@ final class CoordinatorWriteQueue {
                     onApplied(writes);
             case ProposalOutcome.Applied _, ProposalOutcome.Accepted _ ->
                     listener.onFailure("another coordinator has written to the partition", false);
-            case ProposalOutcome.Rejected rejected when rejected.reason() == ProposalOutcome.Reason.OVERLOADED ->
+            case ProposalOutcome.Rejected rejected
+                    when rejected.reason() == ProposalOutcome.Reason.OVERLOADED ->
                     afterBackoff.execute(this::proposeNext);
             case ProposalOutcome.Rejected rejected ->
                     listener.onFailure(
-                            rejected.message(), rejected.reason() == ProposalOutcome.Reason.DISK_FULL);
+                            rejected.message(),
+                            rejected.reason() == ProposalOutcome.Reason.DISK_FULL);
             case ProposalOutcome.Unknown unknown -> listener.onFailure(unknown.message(), false);
         }
     }

@@ -67,7 +67,8 @@ final class GroupCoordinatorPartition implements CoordinatorWriteQueue.Listener 
     ///
     /// @param mirrorPartition the id of the topic partition that mirrors the records, or
     ///     [CoordinatorWriteQueue#NO_MIRROR]
-    record Leadership(RaftGroup group, ConsumerGroupsMachine machine, int term, long mirrorPartition) {}
+    record Leadership(
+            RaftGroup group, ConsumerGroupsMachine machine, int term, long mirrorPartition) {}
 
     private final TopicPartition partition;
     private final Context context;
@@ -87,7 +88,10 @@ final class GroupCoordinatorPartition implements CoordinatorWriteQueue.Listener 
     /// @param onPending called after a load for each producer that has offsets in an open
     ///     transaction
     GroupCoordinatorPartition(
-            int index, Context context, BooleanSupplier mirrorIsEmpty, Consumer<Producer> onPending) {
+            int index,
+            Context context,
+            BooleanSupplier mirrorIsEmpty,
+            Consumer<Producer> onPending) {
         this.onPending = onPending;
         this.partition = new TopicPartition(ConsumerGroupCoordinator.TOPIC, index);
         this.context = context;
@@ -140,7 +144,10 @@ final class GroupCoordinatorPartition implements CoordinatorWriteQueue.Listener 
             // leadership.
             var unused =
                     drained.thenRun(
-                            () -> loadLeadership.group.execute(() -> read(loadLeadership, thisLoad, playback), () -> {}));
+                            () ->
+                                    loadLeadership.group.execute(
+                                            () -> read(loadLeadership, thisLoad, playback),
+                                            () -> {}));
         }
         return thisLoad;
     }
@@ -152,13 +159,17 @@ final class GroupCoordinatorPartition implements CoordinatorWriteQueue.Listener 
             CoordinatorPlayback<CoordinatorRecord> playback) {
         long begin = context.time.milliseconds();
         TableContents table = loadLeadership.machine.load(partition.partition());
-        boolean backfills = loadLeadership.mirrorPartition != CoordinatorWriteQueue.NO_MIRROR && mirrorIsEmpty.getAsBoolean();
+        boolean backfills =
+                loadLeadership.mirrorPartition != CoordinatorWriteQueue.NO_MIRROR
+                        && mirrorIsEmpty.getAsBoolean();
         context.background.execute(
                 () -> {
                     try {
                         long bytes = CoordinatorRecordConverter.replay(table, playback);
                         List<MemoryRecords> mirrorBatches =
-                                backfills ? CoordinatorRecordConverter.batches(table, begin) : List.of();
+                                backfills
+                                        ? CoordinatorRecordConverter.batches(table, begin)
+                                        : List.of();
                         LoadSummary summary =
                                 new LoadSummary(
                                         begin,
@@ -166,12 +177,16 @@ final class GroupCoordinatorPartition implements CoordinatorWriteQueue.Listener 
                                         0,
                                         table.records().size(),
                                         bytes);
-                        Collection<Producer> pending = CoordinatorRecordConverter.pendingProducers(table);
+                        Collection<Producer> pending =
+                                CoordinatorRecordConverter.pendingProducers(table);
                         ifLatest(
                                 thisLoad,
                                 () -> {
                                     activate(
-                                            loadLeadership, table.end(), mirrorBatches, () -> thisLoad.complete(summary));
+                                            loadLeadership,
+                                            table.end(),
+                                            mirrorBatches,
+                                            () -> thisLoad.complete(summary));
                                     pending.forEach(onPending);
                                 });
                     } catch (RuntimeException e) {
@@ -190,7 +205,11 @@ final class GroupCoordinatorPartition implements CoordinatorWriteQueue.Listener 
                 });
     }
 
-    private void activate(Leadership loadLeadership, long end, List<MemoryRecords> mirrorBatches, Runnable complete) {
+    private void activate(
+            Leadership loadLeadership,
+            long end,
+            List<MemoryRecords> mirrorBatches,
+            Runnable complete) {
         CoordinatorWriteQueue queue =
                 new CoordinatorWriteQueue(
                         loadLeadership.group,
@@ -218,7 +237,8 @@ final class GroupCoordinatorPartition implements CoordinatorWriteQueue.Listener 
             throw new NotLeaderOrFollowerException("This node does not coordinate " + partition);
         }
         if (isDiskFull() && !records.firstBatch().isControlBatch()) {
-            throw new NotLeaderOrFollowerException("Write rejected: free disk space is below disk.watermark-bytes");
+            throw new NotLeaderOrFollowerException(
+                    "Write rejected: free disk space is below disk.watermark-bytes");
         }
         return writes.append(records);
     }

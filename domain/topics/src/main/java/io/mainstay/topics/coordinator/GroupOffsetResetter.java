@@ -24,7 +24,11 @@ record GroupOffsetResetter(OffsetRequestHandler offsets, TopicStore topicStore) 
 
     /// @param committed the group's current offsets, by partition
     CompletableFuture<ResetOutcome> reset(
-            String group, TopicView topic, ResetTarget to, boolean dryRun, Map<Integer, Long> committed) {
+            String group,
+            TopicView topic,
+            ResetTarget to,
+            boolean dryRun,
+            Map<Integer, Long> committed) {
         List<CompletableFuture<OffsetChange>> changes = new ArrayList<>();
         for (int i = 0; i < topic.partitions(); i++) {
             int partition = i;
@@ -51,9 +55,11 @@ record GroupOffsetResetter(OffsetRequestHandler offsets, TopicStore topicStore) 
                                 return rejected(
                                         "Offset lookup by timestamp failed: the records cannot be read, or the search timed out");
                             }
-                            List<OffsetChange> all = changes.stream().map(CompletableFuture::join).toList();
+                            List<OffsetChange> all =
+                                    changes.stream().map(CompletableFuture::join).toList();
                             return dryRun
-                                    ? CompletableFuture.<ResetOutcome>completedFuture(new ResetOutcome.Done(all))
+                                    ? CompletableFuture.<ResetOutcome>completedFuture(
+                                            new ResetOutcome.Done(all))
                                     : commit(group, topic, all);
                         });
     }
@@ -68,18 +74,25 @@ record GroupOffsetResetter(OffsetRequestHandler offsets, TopicStore topicStore) 
             case ResetTarget.Earliest() -> CompletableFuture.completedFuture(range.start());
             case ResetTarget.Latest() -> CompletableFuture.completedFuture(range.end());
             case ResetTarget.Offset(long offset) ->
-                    CompletableFuture.completedFuture(Math.clamp(offset, range.start(), range.end()));
+                    CompletableFuture.completedFuture(
+                            Math.clamp(offset, range.start(), range.end()));
             case ResetTarget.Since(long unixMs) ->
-                    topicStore.offsetForTime(topic, partition, unixMs)
+                    topicStore
+                            .offsetForTime(topic, partition, unixMs)
                             .thenApply(
-                                    found -> found.map(TopicStore.TimedOffset::offset).orElse(range.end()));
+                                    found ->
+                                            found.map(TopicStore.TimedOffset::offset)
+                                                    .orElse(range.end()));
         };
     }
 
-    private CompletableFuture<ResetOutcome> commit(String group, TopicView topic, List<OffsetChange> changes) {
-        OffsetCommitRequestTopic requestTopic = new OffsetCommitRequestTopic().setName(topic.name());
+    private CompletableFuture<ResetOutcome> commit(
+            String group, TopicView topic, List<OffsetChange> changes) {
+        OffsetCommitRequestTopic requestTopic =
+                new OffsetCommitRequestTopic().setName(topic.name());
         for (OffsetChange change : changes) {
-            requestTopic.partitions()
+            requestTopic
+                    .partitions()
                     .add(
                             new OffsetCommitRequestPartition()
                                     .setPartitionIndex(change.partition())
@@ -88,11 +101,13 @@ record GroupOffsetResetter(OffsetRequestHandler offsets, TopicStore topicStore) 
         }
         OffsetCommitRequestData request =
                 new OffsetCommitRequestData().setGroupId(group).setTopics(List.of(requestTopic));
-        return offsets.commit(LocalConsumerGroupAdmin.internalContext(ApiKeys.OFFSET_COMMIT), request)
+        return offsets.commit(
+                        LocalConsumerGroupAdmin.internalContext(ApiKeys.OFFSET_COMMIT), request)
                 .thenApply(response -> outcome(response, group, changes));
     }
 
-    private static ResetOutcome outcome(OffsetCommitResponseData response, String group, List<OffsetChange> changes) {
+    private static ResetOutcome outcome(
+            OffsetCommitResponseData response, String group, List<OffsetChange> changes) {
         for (var topic : response.topics()) {
             for (var partition : topic.partitions()) {
                 Errors error = Errors.forCode(partition.errorCode());

@@ -86,7 +86,10 @@ record LocalConsumerGroupAdmin(
         }
         return members(name)
                 .thenCombine(
-                        groupOffsets(name).thenCombine(shareGroupOffsets(name), LocalConsumerGroupAdmin::firstNonEmpty),
+                        groupOffsets(name)
+                                .thenCombine(
+                                        shareGroupOffsets(name),
+                                        LocalConsumerGroupAdmin::firstNonEmpty),
                         (members, groupOffsets) -> new Details(name, members, groupOffsets));
     }
 
@@ -106,7 +109,8 @@ record LocalConsumerGroupAdmin(
                                                                         item.clientHost()))
                                                 .toList());
         CompletableFuture<List<Member>> consumer =
-                service.consumerGroupDescribe(internalContext(ApiKeys.CONSUMER_GROUP_DESCRIBE), List.of(name))
+                service.consumerGroupDescribe(
+                                internalContext(ApiKeys.CONSUMER_GROUP_DESCRIBE), List.of(name))
                         .thenApply(
                                 groups ->
                                         groups.stream()
@@ -119,7 +123,8 @@ record LocalConsumerGroupAdmin(
                                                                         item.clientHost()))
                                                 .toList());
         CompletableFuture<List<Member>> share =
-                service.shareGroupDescribe(internalContext(ApiKeys.SHARE_GROUP_DESCRIBE), List.of(name))
+                service.shareGroupDescribe(
+                                internalContext(ApiKeys.SHARE_GROUP_DESCRIBE), List.of(name))
                         .thenApply(
                                 groups ->
                                         groups.stream()
@@ -144,8 +149,10 @@ record LocalConsumerGroupAdmin(
     }
 
     @Override
-    public CompletableFuture<ResetOutcome> resetOffsets(String name, TopicView topic, ResetTarget to, boolean dryRun) {
-        return ensureTopic.get()
+    public CompletableFuture<ResetOutcome> resetOffsets(
+            String name, TopicView topic, ResetTarget to, boolean dryRun) {
+        return ensureTopic
+                .get()
                 .thenCompose(exists -> describe(name))
                 .thenCompose(
                         group -> {
@@ -162,7 +169,8 @@ record LocalConsumerGroupAdmin(
                             return new GroupOffsetResetter(offsets, topicStore)
                                     .reset(name, topic, to, dryRun, committed);
                         })
-                .exceptionally(failure -> new ResetOutcome.Rejected(ConsumerGroupAdmin.UNAVAILABLE));
+                .exceptionally(
+                        failure -> new ResetOutcome.Rejected(ConsumerGroupAdmin.UNAVAILABLE));
     }
 
     private CompletableFuture<List<GroupOffset>> groupOffsets(String name) {

@@ -77,7 +77,9 @@ record OffsetRequestHandler(
             boolean requireStable) {
         // Offsets are stored with the id of their topic, so the view of topics must be current too.
         CompletableFuture<Boolean> topicsCurrent = TransactionStateStore.awaitCaughtUp(meta);
-        return onPartition(service.partitionFor(group.groupId()), GroupCoordinatorPartition::awaitCurrent)
+        return onPartition(
+                        service.partitionFor(group.groupId()),
+                        GroupCoordinatorPartition::awaitCurrent)
                 .thenCompose(current -> topicsCurrent)
                 .thenCompose(
                         current ->
@@ -106,7 +108,8 @@ record OffsetRequestHandler(
                                             all.topics().stream()
                                                     .filter(
                                                             topic ->
-                                                                    snapshot.topic(topic.name()) != null)
+                                                                    snapshot.topic(topic.name())
+                                                                            != null)
                                                     .toList()));
         }
         for (var topic : group.topics()) {

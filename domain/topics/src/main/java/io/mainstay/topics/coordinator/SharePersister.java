@@ -1,10 +1,10 @@
 package io.mainstay.topics.coordinator;
 
 import io.mainstay.topics.api.PartitionOffsets;
-import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.ShareGroupPartition;
 import io.mainstay.topics.api.ShareProgress;
 import io.mainstay.topics.api.ShareProgressStore;
+import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 
 import org.apache.kafka.common.TopicPartition;
@@ -40,11 +40,13 @@ import java.util.concurrent.CompletableFuture;
 
 /// Implements the state and offset lookups of Kafka's share group coordinator on top of
 /// [ShareProgressStore] and [TopicStore].
-record SharePersister(ShareProgressStore store, TopicStore topicStore) implements Persister, PartitionMetadataClient {
+record SharePersister(ShareProgressStore store, TopicStore topicStore)
+        implements Persister, PartitionMetadataClient {
 
     private @Nullable ShareGroupPartition key(String group, Uuid topic, int partition) {
         TopicView view =
-                topicStore.topics()
+                topicStore
+                        .topics()
                         .topic(
                                 new UUID(
                                         topic.getMostSignificantBits(),
@@ -64,14 +66,16 @@ record SharePersister(ShareProgressStore store, TopicStore topicStore) implement
     /// @param done builds the result from the error codes, by topic and partition
     private <P extends PartitionIdData, R> CompletableFuture<R> forEachPartition(
             GroupTopicPartitionData<P> request,
-            java.util.function.BiFunction<ShareGroupPartition, P, CompletableFuture<Boolean>> change,
+            java.util.function.BiFunction<ShareGroupPartition, P, CompletableFuture<Boolean>>
+                    change,
             java.util.function.Function<Map<Uuid, Map<Integer, Short>>, R> done) {
         Map<Uuid, Map<Integer, CompletableFuture<Boolean>>> all = new HashMap<>();
         List<CompletableFuture<Boolean>> futures = new ArrayList<>();
         for (TopicData<P> topic : request.topicsData()) {
             Map<Integer, CompletableFuture<Boolean>> byPartition = new HashMap<>();
             for (P partition : topic.partitions()) {
-                ShareGroupPartition key = key(request.groupId(), topic.topicId(), partition.partition());
+                ShareGroupPartition key =
+                        key(request.groupId(), topic.topicId(), partition.partition());
                 CompletableFuture<Boolean> future =
                         key == null
                                 ? CompletableFuture.completedFuture(false)
@@ -89,7 +93,9 @@ record SharePersister(ShareProgressStore store, TopicStore topicStore) implement
                                     (topic, byPartition) -> {
                                         Map<Integer, Short> errorCodes = new HashMap<>();
                                         byPartition.forEach(
-                                                (index, future) -> errorCodes.put(index, errorCode(future.join())));
+                                                (index, future) ->
+                                                        errorCodes.put(
+                                                                index, errorCode(future.join())));
                                         errors.put(topic, errorCodes);
                                     });
                             return done.apply(errors);
@@ -100,7 +106,8 @@ record SharePersister(ShareProgressStore store, TopicStore topicStore) implement
     ///
     /// The store treats a repeated epoch as a retry and ignores it, but the coordinator resets
     /// offsets without raising the epoch. An explicit offset therefore gets a new epoch.
-    private CompletableFuture<Boolean> initialize(ShareGroupPartition key, int epoch, long startOffset) {
+    private CompletableFuture<Boolean> initialize(
+            ShareGroupPartition key, int epoch, long startOffset) {
         ShareProgress before = store.progress(key);
         int stored = before == null ? -1 : before.epoch();
         if (startOffset < 0) {
@@ -197,7 +204,8 @@ record SharePersister(ShareProgressStore store, TopicStore topicStore) implement
                                                                                     topic.topicId(),
                                                                                     partitionData
                                                                                             .partition()),
-                                                                            partitionData.partition())));
+                                                                            partitionData
+                                                                                    .partition())));
                             response.results().add(result);
                         });
         return CompletableFuture.completedFuture(ReadShareGroupStateSummaryResult.from(response));
@@ -230,7 +238,8 @@ record SharePersister(ShareProgressStore store, TopicStore topicStore) implement
 
     private static <T> CompletableFuture<T> unsupported() {
         return CompletableFuture.failedFuture(
-                new UnsupportedOperationException("Partition leaders access share group state directly, not through the persister"));
+                new UnsupportedOperationException(
+                        "Partition leaders access share group state directly, not through the persister"));
     }
 
     @Override
@@ -245,7 +254,8 @@ record SharePersister(ShareProgressStore store, TopicStore topicStore) implement
         Map<TopicPartition, CompletableFuture<OffsetResponse>> all = new HashMap<>();
         for (TopicPartition partition : partitions) {
             TopicView topic = topicStore.topics().topic(partition.topic());
-            PartitionOffsets offsets = topic == null ? null : topicStore.localOffsets(topic, partition.partition());
+            PartitionOffsets offsets =
+                    topic == null ? null : topicStore.localOffsets(topic, partition.partition());
             all.put(
                     partition,
                     CompletableFuture.completedFuture(

@@ -1,11 +1,11 @@
 package io.mainstay.topics.coordinator;
 
+import io.mainstay.platform.Platform;
+import io.mainstay.platform.Threads;
 import io.mainstay.topics.api.ProducerTransactions;
 import io.mainstay.topics.command.ProducerTransactionCommand;
 import io.mainstay.topics.coordinator.TransactionStateStore.Replica;
 import io.mainstay.topics.view.ProducerTransactionView;
-import io.mainstay.platform.Platform;
-import io.mainstay.platform.Threads;
 
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
@@ -53,7 +53,10 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
 
     /// Starts the coordinator. The raft groups must be running.
     public TransactionCoordinator(
-            Platform platform, TransactionStateStore store, ConsumerGroupCoordinator groupCoordinator, MarkerWriter markers) {
+            Platform platform,
+            TransactionStateStore store,
+            ConsumerGroupCoordinator groupCoordinator,
+            MarkerWriter markers) {
         this.platform = platform;
         this.store = store;
         this.groupCoordinator = groupCoordinator;
@@ -68,7 +71,8 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
 
     @Override
     public int coordinator(String name) {
-        return store.coordinatorPartitions().leaderOf(store.coordinatorPartitions().partitionOf(name));
+        return store.coordinatorPartitions()
+                .leaderOf(store.coordinatorPartitions().partitionOf(name));
     }
 
     @Override
@@ -93,7 +97,8 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
                         store.supportsNumberedTransactions()
                                 ? new ProducerTransactionCommand.Initialize(
                                         name, timeoutMs, expected, randomProducerId())
-                                : new ProducerTransactionCommand.Begin(name, timeoutMs, expected, randomProducerId()))
+                                : new ProducerTransactionCommand.Begin(
+                                        name, timeoutMs, expected, randomProducerId()))
                 .thenApply(
                         outcome -> {
                             // Aborts the previous instance's transaction now instead of at the next
@@ -109,9 +114,12 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
             Producer producer,
             Collection<Long> partitions,
             Collection<String> groups) {
-        List<Integer> groupPartitions = groups.stream().map(groupCoordinator::partitionOf).distinct().toList();
+        List<Integer> groupPartitions =
+                groups.stream().map(groupCoordinator::partitionOf).distinct().toList();
         return store.isCoordinator(name)
-                ? store.propose(store.addPartitionsCommand(name, producer, List.copyOf(partitions), groupPartitions))
+                ? store.propose(
+                        store.addPartitionsCommand(
+                                name, producer, List.copyOf(partitions), groupPartitions))
                 : notCoordinator();
     }
 
@@ -238,7 +246,8 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
                 if (view.state() == State.OPEN && state - view.sinceMs() > view.timeoutMs()) {
                     ProducerTransactionCommand abort =
                             store.supportsNumberedTransactions()
-                                    ? new ProducerTransactionCommand.Expire(view.name(), randomProducerId())
+                                    ? new ProducerTransactionCommand.Expire(
+                                            view.name(), randomProducerId())
                                     : new ProducerTransactionCommand.End(
                                             view.name(), view.producer(), false, true);
                     var unused = store.propose(abort).thenCompose(outcome -> finish(view.name()));

@@ -5,13 +5,13 @@ import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.ProducerTransactions.Done;
 import io.mainstay.topics.api.ProducerTransactions.Outcome;
 import io.mainstay.topics.api.ProducerTransactions.Producer;
 import io.mainstay.topics.api.ProducerTransactions.Reason;
 import io.mainstay.topics.api.ProducerTransactions.Rejected;
 import io.mainstay.topics.api.ProducerTransactions.State;
+import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TransactionalWrite;
 import io.mainstay.topics.command.ProducerTransactionCommand;
 import io.mainstay.topics.state.ProducerTransactionsMachine;
@@ -90,7 +90,8 @@ public final class TransactionStateStore {
             IntFunction<ProducerTransactionsMachine> machines,
             IntSupplier formatLevel) {
         this.topicStore = topicStore;
-        this.coordinatorPartitions = new CoordinatorPartitions(topicStore, TransactionCoordinator.TOPIC, PARTITIONS);
+        this.coordinatorPartitions =
+                new CoordinatorPartitions(topicStore, TransactionCoordinator.TOPIC, PARTITIONS);
         this.formatLevel = formatLevel;
         for (RaftGroup group : groups) {
             Replica replica = new Replica(group, machines.apply(group.id()));
@@ -110,7 +111,9 @@ public final class TransactionStateStore {
     }
 
     private @Nullable Replica replicaOf(String name) {
-        return replicas.get(coordinatorPartitions.raftGroupOf(topicStore.topics(), coordinatorPartitions.partitionOf(name)));
+        return replicas.get(
+                coordinatorPartitions.raftGroupOf(
+                        topicStore.topics(), coordinatorPartitions.partitionOf(name)));
     }
 
     /// Whether this node is the coordinator of a transactional id.
@@ -196,12 +199,16 @@ public final class TransactionStateStore {
         String name = write.transactionalId();
         if (write.addsPartition()) {
             // Forwarding is safe: the epoch is valid for this transaction only.
-            ProducerTransactionCommand add = addPartitionsCommand(name, producer, partitions, groups);
+            ProducerTransactionCommand add =
+                    addPartitionsCommand(name, producer, partitions, groups);
             return write(
                     add,
                     (commands, reply) ->
                             commands.submit(
-                                    add.level(), ProducerTransactionCommand.encode(add), false, reply));
+                                    add.level(),
+                                    ProducerTransactionCommand.encode(add),
+                                    false,
+                                    reply));
         }
         Replica replica = replicaOf(name);
         if (replica == null) {

@@ -77,8 +77,7 @@ public final class BatchRules {
         int bytes = batch.remaining();
         int at = batch.position();
         if (batch.getLong(at) != 0) {
-            return invalid(
-                    "Batch has base offset %d (allowed: 0)".formatted(batch.getLong(at)));
+            return invalid("Batch has base offset %d (allowed: 0)".formatted(batch.getLong(at)));
         }
         if (bytes > Math.min(maxBytes, MAX_BATCH_BYTES)) {
             return new Rejected(

@@ -30,7 +30,10 @@ public final class RetentionRules {
             long cutoffMs = nowMs - topic.number(TopicSetting.RETENTION_MS);
             start = Math.max(start, markOf(topic, view).arrivedBefore(cutoffMs));
             BatchLocation oldestUnexpired = view.firstBatchSince(cutoffMs, start);
-            start = oldestUnexpired == null ? view.end() : Math.max(start, oldestUnexpired.baseOffset());
+            start =
+                    oldestUnexpired == null
+                            ? view.end()
+                            : Math.max(start, oldestUnexpired.baseOffset());
         }
         // Records of an open transaction must be retained, because consumers have yet to read them.
         return Math.min(start, view.stableEnd());

@@ -79,8 +79,11 @@ public final class TopicRules {
     }
 
     private static String canonical(String key, String value) {
-        TopicSetting setting = Check.present(TopicSetting.of(key), "Unknown topic setting after validation");
-        return Check.present(TopicSettingParser.canonical(setting, value), "Invalid topic setting value after validation");
+        TopicSetting setting =
+                Check.present(TopicSetting.of(key), "Unknown topic setting after validation");
+        return Check.present(
+                TopicSettingParser.canonical(setting, value),
+                "Invalid topic setting value after validation");
     }
 
     /// Applies Kafka's rule for topic names.
@@ -128,7 +131,8 @@ public final class TopicRules {
             boolean legacy) {
         for (Map.Entry<String, ? extends @Nullable String> entry : changes.entrySet()) {
             String value = entry.getValue();
-            Rejected rejection = value == null ? null : validateValue(entry.getKey(), value, legacy);
+            Rejected rejection =
+                    value == null ? null : validateValue(entry.getKey(), value, legacy);
             if (rejection != null) {
                 return rejection;
             }
@@ -141,7 +145,9 @@ public final class TopicRules {
         long min = valueAfterChange(minLag, changes, current);
         long max = valueAfterChange(maxLag, changes, current);
         return max >= 0 && min > max
-                ? invalidSetting("%s (%d) must not exceed %s (%d)".formatted(minLag.key(), min, maxLag.key(), max))
+                ? invalidSetting(
+                        "%s (%d) must not exceed %s (%d)"
+                                .formatted(minLag.key(), min, maxLag.key(), max))
                 : null;
     }
 
@@ -165,7 +171,8 @@ public final class TopicRules {
         if (canonical == null) {
             return invalidSetting(
                     "Invalid %s: '%s' (allowed: %s)"
-                            .formatted(key, abbreviate(value), TopicSettingParser.describe(setting)));
+                            .formatted(
+                                    key, abbreviate(value), TopicSettingParser.describe(setting)));
         }
         if (canonical.equals(setting.defaultValue())) {
             return null;
@@ -180,7 +187,9 @@ public final class TopicRules {
                             .formatted(key, canonical, BatchRules.MAX_DECOMPRESSED_RECORD_BYTES));
         }
         return legacy && UNKNOWN_TO_LEGACY_NODES.contains(setting)
-                ? invalidSetting(key + " cannot be set until the upgrade is completed with 'mainstay cluster finalize'")
+                ? invalidSetting(
+                        key
+                                + " cannot be set until the upgrade is completed with 'mainstay cluster finalize'")
                 : null;
     }
 

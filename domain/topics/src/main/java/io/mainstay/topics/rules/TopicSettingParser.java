@@ -77,7 +77,9 @@ public final class TopicSettingParser {
             }
             case FRACTION -> "0 to 1";
             case SWITCH, CHOICE -> String.join(", ", allowed.words());
-            case LIST -> String.join(", ", allowed.words()) + ", a comma-separated list of these, or empty";
+            case LIST ->
+                    String.join(", ", allowed.words())
+                            + ", a comma-separated list of these, or empty";
             case REPLICAS -> "comma-separated partition:node pairs, or *";
         };
     }

@@ -34,7 +34,8 @@ public final class AbortedRecords {
             while (!upcoming.isEmpty() && upcoming.getFirst().firstOffset() <= batch.lastOffset()) {
                 abortedProducers.add(upcoming.removeFirst().producerId());
             }
-            boolean isVisible = !batch.isTransactional() || !abortedProducers.contains(batch.producerId());
+            boolean isVisible =
+                    !batch.isTransactional() || !abortedProducers.contains(batch.producerId());
             if (!isVisible && batch.isControlBatch() && isAbort(batch)) {
                 abortedProducers.remove(batch.producerId());
             }

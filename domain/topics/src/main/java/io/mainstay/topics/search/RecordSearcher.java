@@ -3,8 +3,8 @@ package io.mainstay.topics.search;
 import io.mainstay.topics.api.ReadOutcome;
 import io.mainstay.topics.api.RecordSearch;
 import io.mainstay.topics.api.RecordSearch.Header;
-import io.mainstay.topics.api.RecordSearch.Result;
 import io.mainstay.topics.api.RecordSearch.RecordPreview;
+import io.mainstay.topics.api.RecordSearch.Result;
 import io.mainstay.topics.rules.BatchRules;
 
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -111,7 +111,8 @@ public final class RecordSearcher {
                             "Offset out of range: the partition has offsets %d to %d"
                                     .formatted(offsets.start(), offsets.end()));
             case ReadOutcome.NoPartition() -> complete("The partition does not exist");
-            case ReadOutcome.NotLeader() -> complete("This node is not the leader of the partition");
+            case ReadOutcome.NotLeader() ->
+                    complete("This node is not the leader of the partition");
             case ReadOutcome.Corrupt(String message) -> complete(message);
         }
     }
@@ -151,7 +152,8 @@ public final class RecordSearcher {
                         && (request.sinceMs() < 0 || record.timestamp() >= request.sinceMs());
         return isInRange
                 && (request.key() == null
-                        || (record.hasKey() && record.key().equals(ByteBuffer.wrap(request.key()))));
+                        || (record.hasKey()
+                                && record.key().equals(ByteBuffer.wrap(request.key()))));
     }
 
     private RecordPreview preview(Record record) {
@@ -164,7 +166,8 @@ public final class RecordSearcher {
                                                 header.key(),
                                                 header.value() == null
                                                         ? null
-                                                        : truncate(ByteBuffer.wrap(header.value()))))
+                                                        : truncate(
+                                                                ByteBuffer.wrap(header.value()))))
                         .toList();
         return new RecordPreview(
                 record.offset(),

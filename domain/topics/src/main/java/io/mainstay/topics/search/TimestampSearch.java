@@ -1,12 +1,12 @@
 package io.mainstay.topics.search;
 
 import io.mainstay.kernel.group.PayloadStore;
+import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.TopicStore.TimedOffset;
 import io.mainstay.topics.batch.RecordCursor;
 import io.mainstay.topics.command.BatchHeader;
 import io.mainstay.topics.view.BatchLocation;
 import io.mainstay.topics.view.PartitionView;
-import io.mainstay.platform.Clock;
 
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +50,10 @@ public final class TimestampSearch {
     /// @param views supplies the partition's current state, or `null` if it was deleted
     /// @param worker may block
     public TimestampSearch(
-            Supplier<@Nullable PartitionView> views, PayloadStore payloads, Executor worker, Clock clock) {
+            Supplier<@Nullable PartitionView> views,
+            PayloadStore payloads,
+            Executor worker,
+            Clock clock) {
         this.views = views;
         this.payloads = payloads;
         this.worker = worker;
@@ -92,7 +95,8 @@ public final class TimestampSearch {
         }
         PartitionView view = views.get();
         try {
-            BatchLocation location = view == null ? null : view.firstBatchSince(minTimestamp, minOffset);
+            BatchLocation location =
+                    view == null ? null : view.firstBatchSince(minTimestamp, minOffset);
             if (view == null
                     || location == null
                     || scan(view, location, payloads.read(location.address(), location.bytes()))) {
@@ -128,7 +132,8 @@ public final class TimestampSearch {
                 cursor.readHead();
                 cursor.skipBody();
                 long offset = location.baseOffset() + cursor.offsetDelta();
-                if (offer(view, offset, appendTime ? header.maxTimestampMs() : cursor.timestamp())) {
+                if (offer(
+                        view, offset, appendTime ? header.maxTimestampMs() : cursor.timestamp())) {
                     return true;
                 }
             }
@@ -136,7 +141,8 @@ public final class TimestampSearch {
         } catch (IOException | RuntimeException e) {
             // Releases up to 0.2.0 stored unreadable batches. Returning the batch's first offset
             // skips no record.
-            return offer(view, Math.max(view.start(), location.baseOffset()), location.maxTimestampMs());
+            return offer(
+                    view, Math.max(view.start(), location.baseOffset()), location.maxTimestampMs());
         }
     }
 

@@ -3,9 +3,9 @@ package io.mainstay.topics.service;
 import io.mainstay.kernel.group.CommandBatcher;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.topics.api.KafkaAcl;
-import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.AclSet;
+import io.mainstay.topics.api.AclStore;
+import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.command.AclCommand;
 import io.mainstay.topics.state.AclsMachine;
 
@@ -24,7 +24,8 @@ final class AclService implements AclStore {
     AclService(RaftGroup meta, AclsMachine machine) {
         this.machine = machine;
         this.changes =
-                new CommandBatcher<>(meta, MachineId.ACLS, MAX_PENDING_BYTES, new ErrorMessageMapper());
+                new CommandBatcher<>(
+                        meta, MachineId.ACLS, MAX_PENDING_BYTES, new ErrorMessageMapper());
     }
 
     @Override
@@ -33,7 +34,8 @@ final class AclService implements AclStore {
     }
 
     @Override
-    public CompletableFuture<String> change(Collection<KafkaAcl> added, Collection<KafkaAcl> removed) {
+    public CompletableFuture<String> change(
+            Collection<KafkaAcl> added, Collection<KafkaAcl> removed) {
         CompletableFuture<String> result = new CompletableFuture<>();
         changes.submit(
                 AclCommand.LEVEL,

@@ -6,9 +6,9 @@ import io.mainstay.topics.api.ArrivalMark;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
+import io.mainstay.topics.compact.CompactionFilter;
 import io.mainstay.topics.compact.CompactionPass;
 import io.mainstay.topics.compact.KeyOffsetMap;
-import io.mainstay.topics.compact.CompactionFilter;
 import io.mainstay.topics.rules.BatchRules;
 import io.mainstay.topics.rules.RetentionRules;
 import io.mainstay.topics.view.BatchLocation;
@@ -38,7 +38,8 @@ final class CompactionScheduler {
     private static final long MAX_DIRTY_THRESHOLD_BYTES = 16L << 20;
 
     /// The memory for the offset map: 1/32 of the heap, or 350,000 keys per 256 MiB of heap.
-    private static final long OFFSET_MAP_BYTES = Math.max(1L << 20, Runtime.getRuntime().maxMemory() / 32);
+    private static final long OFFSET_MAP_BYTES =
+            Math.max(1L << 20, Runtime.getRuntime().maxMemory() / 32);
 
     private static final long WRITE_TIMEOUT_SECONDS = 30;
 
@@ -110,7 +111,8 @@ final class CompactionScheduler {
                 Math.max(
                         view.compaction().end(),
                         RetentionRules.markOf(topic, view).arrivedBefore(tooRecentMs));
-        BatchLocation firstTooRecent = lagMs <= 0 ? null : view.firstBatchSince(tooRecentMs, oldBefore);
+        BatchLocation firstTooRecent =
+                lagMs <= 0 ? null : view.firstBatchSince(tooRecentMs, oldBefore);
         return firstTooRecent == null ? limit : Math.min(limit, firstTooRecent.baseOffset());
     }
 
@@ -127,9 +129,13 @@ final class CompactionScheduler {
             return true;
         }
         boolean hasEnoughDirty =
-                dirty >= Math.min(MAX_DIRTY_THRESHOLD_BYTES, topic.number(TopicSetting.SEGMENT_BYTES))
+                dirty
+                                >= Math.min(
+                                        MAX_DIRTY_THRESHOLD_BYTES,
+                                        topic.number(TopicSetting.SEGMENT_BYTES))
                         || ageMs >= topic.number(TopicSetting.SEGMENT_MS);
-        double minDirtyRatio = Double.parseDouble(topic.setting(TopicSetting.MIN_CLEANABLE_DIRTY_RATIO));
+        double minDirtyRatio =
+                Double.parseDouble(topic.setting(TopicSetting.MIN_CLEANABLE_DIRTY_RATIO));
         return hasEnoughDirty && dirty >= minDirtyRatio * view.bytes();
     }
 

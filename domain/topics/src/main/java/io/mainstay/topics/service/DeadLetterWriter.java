@@ -1,15 +1,16 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.GroupSetting;
 import io.mainstay.topics.api.GroupSettingStore;
-import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.ReadOutcome;
 import io.mainstay.topics.api.ShareGroupPartition;
 import io.mainstay.topics.api.StoredRecords;
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicChangeOutcome;
 import io.mainstay.topics.api.TopicSetting;
+import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.command.BatchHeader;
 import io.mainstay.topics.rules.BatchRules;
@@ -17,7 +18,6 @@ import io.mainstay.topics.share.DeadRecord;
 import io.mainstay.topics.stream.DeadLetterRecords;
 import io.mainstay.topics.stream.DeadLetterRecords.Batch;
 import io.mainstay.topics.stream.DeadLetterRecords.Origin;
-import io.mainstay.platform.Clock;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +45,8 @@ final class DeadLetterWriter {
     private final Map<String, Long> lastWarningNanos = new ConcurrentHashMap<>();
 
     /// @param workers decompress and parse records, which may be slow
-    DeadLetterWriter(TopicStore topicStore, GroupSettingStore settings, Clock clock, Executor workers) {
+    DeadLetterWriter(
+            TopicStore topicStore, GroupSettingStore settings, Clock clock, Executor workers) {
         this.topicStore = topicStore;
         this.settings = settings;
         this.clock = clock;
@@ -60,7 +61,8 @@ final class DeadLetterWriter {
     /// @param from the topic of the partition in `key`
     /// @param dead at least one record, in offset order
     /// @return the number of leading records that need no further handling
-    CompletableFuture<Integer> write(ShareGroupPartition key, TopicView from, List<DeadRecord> dead) {
+    CompletableFuture<Integer> write(
+            ShareGroupPartition key, TopicView from, List<DeadRecord> dead) {
         String group = key.group();
         if (!isEnabled(group)) {
             return CompletableFuture.completedFuture(dead.size());
@@ -83,9 +85,11 @@ final class DeadLetterWriter {
         CompletableFuture<ReadOutcome> read = new CompletableFuture<>();
         topicStore.read(
                 // Reads only the batch that contains the first record.
-                new TopicStore.ReadRequest(from, origin.partition(), dead.getFirst().offset(), 1, false),
+                new TopicStore.ReadRequest(
+                        from, origin.partition(), dead.getFirst().offset(), 1, false),
                 read::complete);
-        return read.thenComposeAsync(outcome -> appendWithRecords(origin, to, dead, outcome), workers);
+        return read.thenComposeAsync(
+                outcome -> appendWithRecords(origin, to, dead, outcome), workers);
     }
 
     private CompletableFuture<Integer> appendWithRecords(
@@ -102,7 +106,8 @@ final class DeadLetterWriter {
 
     private CompletableFuture<Integer> append(
             Origin origin, TopicView to, List<DeadRecord> dead, StoredRecords found) {
-        long maxBytes = Math.min(to.number(TopicSetting.MAX_MESSAGE_BYTES), BatchRules.MAX_BATCH_BYTES);
+        long maxBytes =
+                Math.min(to.number(TopicSetting.MAX_MESSAGE_BYTES), BatchRules.MAX_BATCH_BYTES);
         Batch batch =
                 DeadLetterRecords.of(
                         origin, dead, found, clock.wallMs(), (int) maxBytes - BatchHeader.BYTES);
@@ -126,12 +131,15 @@ final class DeadLetterWriter {
     }
 
     private CompletableFuture<Integer> createTopic(String group, String name) {
-        return topicStore.change(
+        return topicStore
+                .change(
                         new TopicChange.Create(
                                 name, 1, Map.of(TopicSetting.DEAD_LETTER_ENABLE.key(), "true")))
                 .thenApply(
                         outcome -> {
-                            if (outcome instanceof TopicChangeOutcome.Rejected(var reason, String message)
+                            if (outcome
+                                            instanceof
+                                            TopicChangeOutcome.Rejected(var reason, String message)
                                     && reason != TopicChangeOutcome.Reason.EXISTS) {
                                 warn(group, message);
                             }
@@ -149,7 +157,8 @@ final class DeadLetterWriter {
         Long before = lastWarningNanos.get(group);
         if (before == null || now - before >= WARNING_INTERVAL_NANOS) {
             lastWarningNanos.put(group, now);
-            LOG.warn("Cannot write dead letters of share group '{}', will retry: {}", group, reason);
+            LOG.warn(
+                    "Cannot write dead letters of share group '{}', will retry: {}", group, reason);
         }
     }
 }

@@ -26,7 +26,10 @@ final class GroupSettingService implements GroupSettingStore {
         this.machine = machine;
         this.changes =
                 new CommandBatcher<>(
-                        meta, MachineId.GROUP_SETTINGS, MAX_PENDING_BYTES, new ErrorMessageMapper());
+                        meta,
+                        MachineId.GROUP_SETTINGS,
+                        MAX_PENDING_BYTES,
+                        new ErrorMessageMapper());
     }
 
     @Override

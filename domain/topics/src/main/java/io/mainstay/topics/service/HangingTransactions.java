@@ -1,11 +1,11 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.PartitionProducers;
 import io.mainstay.topics.api.ProducerTransactions.Producer;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.coordinator.TransactionCoordinator;
 import io.mainstay.topics.coordinator.TransactionStateStore;
-import io.mainstay.platform.Clock;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,11 +15,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /// Implements [PartitionProducers] for the partitions that this node leads.
-record HangingTransactions(TopicStoreService topicStore, TransactionStateStore transactions, Clock clock)
+record HangingTransactions(
+        TopicStoreService topicStore, TransactionStateStore transactions, Clock clock)
         implements PartitionProducers {
 
     @Override
-    public void list(TopicView topic, int partition, Consumer<@Nullable List<ActiveProducer>> done) {
+    public void list(
+            TopicView topic, int partition, Consumer<@Nullable List<ActiveProducer>> done) {
         PartitionRaftGroup group = topicStore.ledGroup(topic, partition);
         if (group == null) {
             done.accept(null);
@@ -33,7 +35,8 @@ record HangingTransactions(TopicStoreService topicStore, TransactionStateStore t
     }
 
     @Override
-    public CompletableFuture<AbortResult> abortHanging(TopicView topic, int partition, Producer producer) {
+    public CompletableFuture<AbortResult> abortHanging(
+            TopicView topic, int partition, Producer producer) {
         // The local replica of the transaction's raft group may lag.
         return transactions
                 .awaitCaughtUp(producer.id())
@@ -41,7 +44,8 @@ record HangingTransactions(TopicStoreService topicStore, TransactionStateStore t
                         current ->
                                 current && topicStore.ledGroup(topic, partition) != null
                                         ? abort(topic.partitionId(partition), producer)
-                                        : CompletableFuture.completedFuture(AbortResult.NOT_LEADER));
+                                        : CompletableFuture.completedFuture(
+                                                AbortResult.NOT_LEADER));
     }
 
     private CompletableFuture<AbortResult> abort(long id, Producer producer) {
@@ -49,7 +53,8 @@ record HangingTransactions(TopicStoreService topicStore, TransactionStateStore t
             return CompletableFuture.completedFuture(AbortResult.STILL_OPEN);
         }
         ByteBuffer marker = TransactionCoordinator.marker(clock.wallMs(), producer, false);
-        return topicStore.endTransaction(id, 0, false, marker)
+        return topicStore
+                .endTransaction(id, 0, false, marker)
                 .thenApply(stored -> stored ? AbortResult.DONE : AbortResult.NOT_LEADER);
     }
 }

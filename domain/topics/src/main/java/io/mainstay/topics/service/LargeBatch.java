@@ -39,7 +39,8 @@ final class LargeBatch implements StoredRecords {
     ///
     /// @param scratch has room for a chunk
     /// @throws IOException if neither this node nor another replica has the batch intact
-    static LargeBatch read(BatchLocation location, int leaderEpoch, PayloadStore payloads, ByteBuffer scratch)
+    static LargeBatch read(
+            BatchLocation location, int leaderEpoch, PayloadStore payloads, ByteBuffer scratch)
             throws IOException {
         LargeBatch batch = new LargeBatch(location, leaderEpoch, payloads);
         if (!batch.verify(scratch, false) && !batch.verify(scratch, true)) {
@@ -148,7 +149,8 @@ final class LargeBatch implements StoredRecords {
                                         .formatted(location.baseOffset())));
             }
             if (chunk.address() == location.address()) {
-                slice.putLong(0, location.baseOffset()).putInt(BatchHeader.LEADER_EPOCH_AT, leaderEpoch);
+                slice.putLong(0, location.baseOffset())
+                        .putInt(BatchHeader.LEADER_EPOCH_AT, leaderEpoch);
             }
             target.position(target.position() + chunk.bytes());
         }

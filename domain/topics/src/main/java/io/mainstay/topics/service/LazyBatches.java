@@ -46,7 +46,10 @@ final class LazyBatches implements StoredRecords {
     /// @param scratch has room for any batch; its content is undefined afterwards
     /// @throws IOException if an eagerly read batch cannot be read
     static LazyBatches read(
-            PartitionView partition, List<BatchLocation> locations, PayloadStore payloads, ByteBuffer scratch)
+            PartitionView partition,
+            List<BatchLocation> locations,
+            PayloadStore payloads,
+            ByteBuffer scratch)
             throws IOException {
         LazyBatches all = new LazyBatches(partition);
         for (BatchLocation location : locations) {
@@ -57,7 +60,8 @@ final class LazyBatches implements StoredRecords {
         return all;
     }
 
-    private Piece piece(BatchLocation location, PayloadStore payloads, ByteBuffer scratch) throws IOException {
+    private Piece piece(BatchLocation location, PayloadStore payloads, ByteBuffer scratch)
+            throws IOException {
         UncheckedRange stored = payloads.unchecked(location.address(), location.bytes());
         boolean lazy = !pieces.isEmpty() && location.bytes() >= MIN_LAZY_BYTES;
         if (stored != null && lazy && stored.isInMemory()) {

@@ -2,10 +2,10 @@ package io.mainstay.topics.service;
 
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroup.GroupStatus;
+import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicView;
-import io.mainstay.platform.Clock;
 
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -69,7 +69,8 @@ final class PartitionRaftGroup implements RaftGroup.LeadershipListener {
     TopicStore.@Nullable Leadership leadership() {
         RaftGroup.GroupStatus status = group.status();
         boolean isFollower =
-                status.role() == RaftGroup.Role.FOLLOWER || status.role() == RaftGroup.Role.OBSERVER;
+                status.role() == RaftGroup.Role.FOLLOWER
+                        || status.role() == RaftGroup.Role.OBSERVER;
         // A newly elected leader serves no requests until it has applied the whole log.
         return isLeader() || isFollower
                 ? new TopicStore.Leadership(status.leader(), status.term(), status.voters())
@@ -126,12 +127,14 @@ final class PartitionRaftGroup implements RaftGroup.LeadershipListener {
                 checks == null ? PartitionCommandCodec.LEVEL : FormatLevel.V0_3,
                 PartitionCommandCodec.APPEND_BYTES + batch.remaining(),
                 to -> {
-                    PartitionCommandCodec.append(to, partition, leaderEpoch, TransactionEnd.NONE, batch);
+                    PartitionCommandCodec.append(
+                            to, partition, leaderEpoch, TransactionEnd.NONE, batch);
                     if (checks != null) {
                         PartitionCommandCodec.checked(to, checks.transaction(), checks.sequence());
                     }
                     if (logAppendTime) {
-                        BatchRules.setLogAppendTime(to.position(PartitionCommandCodec.APPEND_BYTES), status);
+                        BatchRules.setLogAppendTime(
+                                to.position(PartitionCommandCodec.APPEND_BYTES), status);
                     }
                 },
                 done);
@@ -197,7 +200,9 @@ final class PartitionRaftGroup implements RaftGroup.LeadershipListener {
         @Override
         public AppendOutcome rejected(ProposalOutcome.Rejected rejected) {
             return new Rejected(
-                    rejected.reason() == ProposalOutcome.Reason.NOT_LEADER ? Reason.NOT_LEADER : Reason.BUSY,
+                    rejected.reason() == ProposalOutcome.Reason.NOT_LEADER
+                            ? Reason.NOT_LEADER
+                            : Reason.BUSY,
                     rejected.message());
         }
 

@@ -1,8 +1,8 @@
 package io.mainstay.topics.service;
 
 import io.mainstay.kernel.group.PayloadStore;
+import io.mainstay.platform.WorkerPool;
 import io.mainstay.topics.api.PartitionOffsets;
-import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.ReadOutcome;
 import io.mainstay.topics.api.ReadOutcome.AbortedTransaction;
 import io.mainstay.topics.api.ReadOutcome.Corrupt;
@@ -10,10 +10,10 @@ import io.mainstay.topics.api.ReadOutcome.Found;
 import io.mainstay.topics.api.ReadOutcome.NoPartition;
 import io.mainstay.topics.api.ReadOutcome.OutOfRange;
 import io.mainstay.topics.api.StoredRecords;
+import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.rules.BatchRules;
 import io.mainstay.topics.view.BatchLocation;
 import io.mainstay.topics.view.PartitionView;
-import io.mainstay.platform.WorkerPool;
 
 import org.jspecify.annotations.Nullable;
 
@@ -93,7 +93,8 @@ final class PartitionReader {
                 cause -> failures.onFailure(read.topic(), read.partition(), cause),
                 done,
                 snapshot -> {
-                    List<BatchLocation> locations = splitAtLargeBatch(snapshot.batches(offset, end, maxBytes));
+                    List<BatchLocation> locations =
+                            splitAtLargeBatch(snapshot.batches(offset, end, maxBytes));
                     StoredRecords records =
                             read.forClient() && !isLarge(locations)
                                     ? LazyBatches.read(snapshot, locations, payloads, SCRATCH.get())
@@ -110,7 +111,10 @@ final class PartitionReader {
     /// truncation the offset is out of range; after a compaction the read is retried on the
     /// rewritten records.
     private static ReadOutcome readWithRetry(
-            PartitionRaftGroup group, PartitionView view, Consumer<Exception> failed, DiskRead diskRead) {
+            PartitionRaftGroup group,
+            PartitionView view,
+            Consumer<Exception> failed,
+            DiskRead diskRead) {
         PartitionView snapshot = view;
         while (true) {
             try {
@@ -142,7 +146,11 @@ final class PartitionReader {
         if (committedOnly && records.bytes() > 0 && !view.aborted().isEmpty()) {
             aborted =
                     view.abortedBetween(offset, records.nextOffset()).stream()
-                            .map(transaction -> new AbortedTransaction(transaction.producerId(), transaction.firstOffset()))
+                            .map(
+                                    transaction ->
+                                            new AbortedTransaction(
+                                                    transaction.producerId(),
+                                                    transaction.firstOffset()))
                             .toList();
         }
         return new Found(offsets, records, aborted);
@@ -164,7 +172,8 @@ final class PartitionReader {
     }
 
     /// Returns the leading batches that are cached in memory.
-    private static List<ByteBuffer> cachedPrefix(PayloadStore payloads, List<BatchLocation> locations) {
+    private static List<ByteBuffer> cachedPrefix(
+            PayloadStore payloads, List<BatchLocation> locations) {
         List<ByteBuffer> found = new ArrayList<>(locations.size());
         for (BatchLocation location : locations) {
             @Nullable ByteBuffer payload = payloads.cached(location.address(), location.bytes());
@@ -176,7 +185,8 @@ final class PartitionReader {
         return found;
     }
 
-    private static StoredRecords readEagerly(PartitionView view, List<BatchLocation> locations, PayloadStore payloads)
+    private static StoredRecords readEagerly(
+            PartitionView view, List<BatchLocation> locations, PayloadStore payloads)
             throws IOException {
         if (locations.isEmpty()) {
             // Compaction removed all records in this range.
@@ -184,7 +194,8 @@ final class PartitionReader {
         }
         if (isLarge(locations)) {
             BatchLocation location = locations.getFirst();
-            return LargeBatch.read(location, view.epochOf(location.baseOffset()), payloads, SCRATCH.get());
+            return LargeBatch.read(
+                    location, view.epochOf(location.baseOffset()), payloads, SCRATCH.get());
         }
         List<ByteBuffer> found = new ArrayList<>(locations.size());
         for (BatchLocation location : locations) {

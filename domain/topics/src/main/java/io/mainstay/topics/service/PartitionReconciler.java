@@ -73,7 +73,8 @@ final class PartitionReconciler {
             // Proposed even when the disk is full: an empty partition takes almost no space, and
             // the topic is unusable without it.
             group.proposeFreeing(
-                    command, outcome -> needsReconcile |= !(outcome instanceof AppendOutcome.Stored));
+                    command,
+                    outcome -> needsReconcile |= !(outcome instanceof AppendOutcome.Stored));
         }
     }
 
@@ -97,7 +98,9 @@ final class PartitionReconciler {
                     Set<Long> desiredInGroup = desired.getOrDefault(id, Set.of());
                     desiredInGroup.stream()
                             .filter(partition -> group.machine().partition(partition) == null)
-                            .forEach(partition -> submit(group, PartitionCommandCodec.open(partition)));
+                            .forEach(
+                                    partition ->
+                                            submit(group, PartitionCommandCodec.open(partition)));
                     existing.getOrDefault(id, List.of()).stream()
                             .filter(partition -> !desiredInGroup.contains(partition))
                             .filter(partition -> view.wasCreated(TopicView.numberOf(partition)))

@@ -3,8 +3,8 @@ package io.mainstay.topics.service;
 import io.mainstay.kernel.group.CommandBatcher;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.topics.api.QuotaStore;
 import io.mainstay.topics.api.QuotaSet;
+import io.mainstay.topics.api.QuotaStore;
 import io.mainstay.topics.command.QuotaCommand;
 import io.mainstay.topics.state.QuotasMachine;
 
@@ -22,7 +22,8 @@ final class QuotaService implements QuotaStore {
     QuotaService(RaftGroup meta, QuotasMachine machine) {
         this.machine = machine;
         this.changes =
-                new CommandBatcher<>(meta, MachineId.QUOTAS, MAX_PENDING_BYTES, new ErrorMessageMapper());
+                new CommandBatcher<>(
+                        meta, MachineId.QUOTAS, MAX_PENDING_BYTES, new ErrorMessageMapper());
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.mainstay.topics.service;
 
-import io.mainstay.topics.api.TopicView;
 import io.mainstay.platform.Clock;
+import io.mainstay.topics.api.TopicView;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -5,8 +5,8 @@ import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroup.GroupStatus;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.ReplicaProgress;
-import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.topics.api.TopicView;
 
@@ -72,8 +72,7 @@ final class ReplicaTracker implements ReplicationStatus {
         leaders.removeIf(node -> node < 0 || node == self || !isReachable(node));
         reports.keySet().retainAll(leaders);
         for (int node : leaders) {
-            rpc.call(
-                    node, REPORT, true, report -> report.ifPresent(r -> reports.put(node, r)));
+            rpc.call(node, REPORT, true, report -> report.ifPresent(r -> reports.put(node, r)));
         }
     }
 

@@ -46,7 +46,11 @@ final class RetentionEnforcer {
                 try {
                     check(topic, i, marks);
                 } catch (RuntimeException e) {
-                    LOG.warn("Topic '{}': retention check of partition {} failed; its expired records are kept for now", topic.name(), i, e);
+                    LOG.warn(
+                            "Topic '{}': retention check of partition {} failed; its expired records are kept for now",
+                            topic.name(),
+                            i,
+                            e);
                 }
             }
             if (!marks.isEmpty()) {
@@ -70,13 +74,17 @@ final class RetentionEnforcer {
         long start = RetentionRules.retainedFrom(topic, view, nowMs);
         if (start > view.start()) {
             group.proposeFreeing(
-                    PartitionCommandCodec.truncate(view.id(), start), outcome -> onTruncated(topic, outcome));
+                    PartitionCommandCodec.truncate(view.id(), start),
+                    outcome -> onTruncated(topic, outcome));
         }
     }
 
     private static void onTruncated(TopicView topic, AppendOutcome outcome) {
         if (!(outcome instanceof AppendOutcome.Stored)) {
-            LOG.debug("Topic '{}': deleting expired records failed and will be retried: {}", topic.name(), outcome);
+            LOG.debug(
+                    "Topic '{}': deleting expired records failed and will be retried: {}",
+                    topic.name(),
+                    outcome);
         }
     }
 }

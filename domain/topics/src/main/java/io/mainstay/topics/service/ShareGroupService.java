@@ -7,26 +7,26 @@ import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.platform.Platform;
+import io.mainstay.platform.Threads;
 import io.mainstay.topics.api.GroupSetting;
 import io.mainstay.topics.api.GroupSettingStore;
 import io.mainstay.topics.api.PartitionOffsets;
-import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.ReadOutcome;
 import io.mainstay.topics.api.ShareGroupDelivery;
 import io.mainstay.topics.api.ShareGroupPartition;
 import io.mainstay.topics.api.ShareProgress;
 import io.mainstay.topics.api.ShareProgressStore;
+import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
 import io.mainstay.topics.command.ShareCommand;
 import io.mainstay.topics.command.ShareCommand.Kind;
 import io.mainstay.topics.search.AbortedRecords;
-import io.mainstay.topics.share.DeadRecord;
 import io.mainstay.topics.share.AbortedRange;
+import io.mainstay.topics.share.DeadRecord;
 import io.mainstay.topics.share.SharePartitionState;
 import io.mainstay.topics.state.SharesMachine;
-import io.mainstay.platform.Platform;
-import io.mainstay.platform.Threads;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -71,7 +71,8 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
     /// orders their writes to the raft log.
     ///
     /// @param writingDeadLetters true while a write to the dead letter topic is in flight
-    private record LeaderState(int term, int epoch, SharePartitionState records, AtomicBoolean writingDeadLetters) {}
+    private record LeaderState(
+            int term, int epoch, SharePartitionState records, AtomicBoolean writingDeadLetters) {}
 
     private static final class FailureMapper implements FailureReplyFactory<Boolean> {
         @Override
@@ -104,7 +105,10 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
                     new Replica(
                             machine,
                             new CommandBatcher<>(
-                                    group, MachineId.SHARES, MAX_PENDING_BYTES, new FailureMapper())));
+                                    group,
+                                    MachineId.SHARES,
+                                    MAX_PENDING_BYTES,
+                                    new FailureMapper())));
         }
         this.ticker = platform.threads().every("mainstay-share-groups", TICK, this::tick);
     }
@@ -116,7 +120,9 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
     private @Nullable Replica replicaOf(ShareGroupPartition key) {
         TopicView topic = topicStore.topics().topic(TopicView.numberOf(key.partition()));
         int index = TopicView.indexOf(key.partition());
-        return topic == null || !topic.hasPartition(index) ? null : replicas.get(topic.raftGroups().get(index));
+        return topic == null || !topic.hasPartition(index)
+                ? null
+                : replicas.get(topic.raftGroups().get(index));
     }
 
     private CompletableFuture<Boolean> write(
@@ -137,7 +143,12 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
         Replica member = replicaOf(key);
         return member == null
                 ? CompletableFuture.completedFuture(false)
-                : write(member, Kind.INITIALIZE, key, 0, new ShareProgress(epoch, start, List.of()));
+                : write(
+                        member,
+                        Kind.INITIALIZE,
+                        key,
+                        0,
+                        new ShareProgress(epoch, start, List.of()));
     }
 
     @Override
@@ -181,7 +192,8 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
     }
 
     /// Returns `null` if another node leads the partition, or the group does not consume it.
-    private @Nullable LeaderState loadState(ShareGroupPartition key, TopicView topic, int partition) {
+    private @Nullable LeaderState loadState(
+            ShareGroupPartition key, TopicView topic, int partition) {
         PartitionOffsets offsets = topicStore.leaderOffsets(topic, partition);
         Replica member = replicaOf(key);
         ShareProgress stored = member == null ? null : member.machine.progress(key);
@@ -189,13 +201,16 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
             return null;
         }
         LeaderState cached = leaderStates.get(key);
-        if (cached != null && cached.term == offsets.leaderEpoch() && cached.epoch == stored.epoch()) {
+        if (cached != null
+                && cached.term == offsets.leaderEpoch()
+                && cached.epoch == stored.epoch()) {
             return cached;
         }
         boolean isFirstRead = stored.start() == ShareProgress.UNKNOWN;
         ShareProgress from =
                 isFirstRead
-                        ? new ShareProgress(stored.epoch(), initialOffset(key.group(), offsets), List.of())
+                        ? new ShareProgress(
+                                stored.epoch(), initialOffset(key.group(), offsets), List.of())
                         : stored;
         LeaderState created =
                 new LeaderState(
@@ -238,7 +253,8 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
             return -1;
         }
         synchronized (state) {
-            long next = records(key(group, topic, partition), state).nextFetchOffset(offsets.start());
+            long next =
+                    records(key(group, topic, partition), state).nextFetchOffset(offsets.start());
             long end = isReadCommitted(group) ? offsets.stableEnd() : offsets.end();
             return next < end ? next : -1;
         }
@@ -295,7 +311,9 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
     /// waits for the next tick.
     private void writeDeadLetters(ShareGroupPartition key, LeaderState state) {
         TopicView topic = topicStore.topics().topic(TopicView.numberOf(key.partition()));
-        if (topic == null || leaderStates.get(key) != state || !state.writingDeadLetters.compareAndSet(false, true)) {
+        if (topic == null
+                || leaderStates.get(key) != state
+                || !state.writingDeadLetters.compareAndSet(false, true)) {
             return;
         }
         List<DeadRecord> dead;
@@ -323,7 +341,8 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
                         });
     }
 
-    private void onDeadLettersWritten(ShareGroupPartition key, LeaderState state, List<DeadRecord> written) {
+    private void onDeadLettersWritten(
+            ShareGroupPartition key, LeaderState state, List<DeadRecord> written) {
         Replica replica = replicaOf(key);
         if (replica != null) {
             CompletableFuture<Boolean> applied;
@@ -369,7 +388,8 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
                 (key, state) -> {
                     TopicView topic = topics.topic(TopicView.numberOf(key.partition()));
                     if (topic == null
-                            || topicStore.leaderOffsets(topic, TopicView.indexOf(key.partition())) == null) {
+                            || topicStore.leaderOffsets(topic, TopicView.indexOf(key.partition()))
+                                    == null) {
                         leaderStates.remove(key, state);
                         return;
                     }

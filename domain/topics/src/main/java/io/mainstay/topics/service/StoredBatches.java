@@ -14,7 +14,10 @@ import java.util.List;
 ///
 /// @param payloads the bytes of the leading batches; there may be fewer payloads than locations
 record StoredBatches(
-        PartitionView partition, List<BatchLocation> locations, List<ByteBuffer> payloads, int bytes)
+        PartitionView partition,
+        List<BatchLocation> locations,
+        List<ByteBuffer> payloads,
+        int bytes)
         implements StoredRecords {
 
     static StoredBatches of(

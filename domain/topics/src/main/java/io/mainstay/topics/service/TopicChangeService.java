@@ -6,6 +6,7 @@ import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.platform.Platform;
 import io.mainstay.topics.api.ArrivalMark;
 import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.topics.api.TopicChange;
@@ -18,7 +19,6 @@ import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
 import io.mainstay.topics.coordinator.TransactionCoordinator;
 import io.mainstay.topics.rules.TopicRules;
 import io.mainstay.topics.state.TopicsMachine;
-import io.mainstay.platform.Platform;
 
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +54,8 @@ final class TopicChangeService {
         this.reconciler = reconciler;
         this.replicas = replicas;
         this.changes =
-                new CommandBatcher<>(meta, MachineId.TOPICS, MAX_PENDING_BYTES, new FailureMapper());
+                new CommandBatcher<>(
+                        meta, MachineId.TOPICS, MAX_PENDING_BYTES, new FailureMapper());
     }
 
     CompletableFuture<TopicChangeOutcome> dryRun(TopicChange change) {
@@ -71,18 +72,21 @@ final class TopicChangeService {
         TopicChangeOutcome internal = validateInternalTopic(change);
         return internal != null
                 ? internal
-                : TopicRules.validate(change, topics.view().topic(change.name()), isLegacyCluster());
+                : TopicRules.validate(
+                        change, topics.view().topic(change.name()), isLegacyCluster());
     }
 
     /// The partitions of the internal topics map groups and transactional ids to their state.
     private static @Nullable TopicChangeOutcome validateInternalTopic(TopicChange change) {
         String name = change.name();
-        if (!name.equals(ConsumerGroupCoordinator.TOPIC) && !name.equals(TransactionCoordinator.TOPIC)) {
+        if (!name.equals(ConsumerGroupCoordinator.TOPIC)
+                && !name.equals(TransactionCoordinator.TOPIC)) {
             return null;
         }
         String maxBytes = TopicSetting.MAX_MESSAGE_BYTES.key();
         return switch (change) {
-            case TopicChange.Create create when create.partitions() == ConsumerGroupCoordinator.PARTITIONS ->
+            case TopicChange.Create create
+                    when create.partitions() == ConsumerGroupCoordinator.PARTITIONS ->
                     null;
             case TopicChange.Configure configure ->
                     configure.settings().get(maxBytes) == null
@@ -109,7 +113,8 @@ final class TopicChangeService {
     /// Marks let retention free disk space, so they are written even when the disk is full.
     void storeMarks(TopicView topic, Map<Integer, ArrivalMark> marks) {
         if (!isLegacyCluster()) {
-            TopicMetadataCommand command = new TopicMetadataCommand.MarkArrivals(topic.id(), topic.name(), marks);
+            TopicMetadataCommand command =
+                    new TopicMetadataCommand.MarkArrivals(topic.id(), topic.name(), marks);
             changes.submit(
                     TopicMetadataCommandCodec.level(command),
                     TopicMetadataCommandCodec.encode(command),
@@ -156,7 +161,8 @@ final class TopicChangeService {
 
         @Override
         public TopicChangeOutcome rejected(ProposalOutcome.Rejected rejected) {
-            return new TopicChangeOutcome.Rejected(TopicChangeOutcome.Reason.UNAVAILABLE, rejected.message());
+            return new TopicChangeOutcome.Rejected(
+                    TopicChangeOutcome.Reason.UNAVAILABLE, rejected.message());
         }
 
         @Override

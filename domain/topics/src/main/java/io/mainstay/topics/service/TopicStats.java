@@ -65,7 +65,8 @@ record TopicStats(int topics, int partitions, long records, long bytes) {
                 Metric.of("mainstay.topic.records", "Records retained in topics"),
                 () -> of(topicStore).records);
         meters.gauge(
-                Metric.of("mainstay.topic.size", "Size of the records retained in topics").withUnit("bytes"),
+                Metric.of("mainstay.topic.size", "Size of the records retained in topics")
+                        .withUnit("bytes"),
                 () -> of(topicStore).bytes);
     }
 }

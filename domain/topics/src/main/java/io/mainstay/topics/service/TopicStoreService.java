@@ -4,16 +4,19 @@ import io.mainstay.common.Check;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.platform.Platform;
+import io.mainstay.platform.Threads;
+import io.mainstay.platform.WorkerPool;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.AppendOutcome.Reason;
 import io.mainstay.topics.api.PartitionOffsets;
-import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.ReadOutcome;
 import io.mainstay.topics.api.RecordSearch;
 import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicChangeOutcome;
 import io.mainstay.topics.api.TopicSetting;
+import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
 import io.mainstay.topics.api.TransactionalWrite;
@@ -30,9 +33,6 @@ import io.mainstay.topics.state.PartitionsMachine;
 import io.mainstay.topics.state.TopicsMachine;
 import io.mainstay.topics.view.BatchLocation;
 import io.mainstay.topics.view.PartitionView;
-import io.mainstay.platform.Platform;
-import io.mainstay.platform.Threads;
-import io.mainstay.platform.WorkerPool;
 
 import org.jspecify.annotations.Nullable;
 
@@ -123,7 +123,9 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
         this.reader = new PartitionReader(workers, new ReadFailureLogger(platform.clock()));
         for (RaftGroup group : hosted.hosted(GroupKind.DATA)) {
             PartitionsMachine machine = machines.apply(group.id());
-            groups.put(group.id(), new PartitionRaftGroup(group, machine, reconciler::requestReconcile));
+            groups.put(
+                    group.id(),
+                    new PartitionRaftGroup(group, machine, reconciler::requestReconcile));
             machine.listener(this::onPartitionChanged);
             MinInSyncGuard guard = new MinInSyncGuard(group, platform.clock());
             guards.put(group.id(), guard);
@@ -135,10 +137,12 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
                         .every(
                                 "mainstay-log-retention",
                                 RETENTION_INTERVAL,
-                                new RetentionEnforcer(groups, topics::view, changes::storeMarks)::run);
+                                new RetentionEnforcer(groups, topics::view, changes::storeMarks)
+                                        ::run);
         this.compaction = new CompactionScheduler(groups, topics::view);
         this.compactionTask =
-                platform.threads().every("mainstay-log-compaction", COMPACTION_INTERVAL, compaction::run);
+                platform.threads()
+                        .every("mainstay-log-compaction", COMPACTION_INTERVAL, compaction::run);
     }
 
     private void tick() {
@@ -319,7 +323,9 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
             int partition,
             Consumer<Consumer<AppendOutcome>> write,
             Consumer<AppendOutcome> done) {
-        Check.present(guards.get(topic.raftGroups().get(partition)), "The partition's raft group is not hosted on this node")
+        Check.present(
+                        guards.get(topic.raftGroups().get(partition)),
+                        "The partition's raft group is not hosted on this node")
                 .append(topic, () -> replicas.inSyncReplicas(topic, partition).size(), write, done);
     }
 
@@ -410,7 +416,8 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
 
     private static AppendOutcome.Rejected notLeaderRejection(TopicView topic, int partition) {
         return topic.hasPartition(partition)
-                ? new AppendOutcome.Rejected(Reason.NOT_LEADER, "This node is not the leader of the partition")
+                ? new AppendOutcome.Rejected(
+                        Reason.NOT_LEADER, "This node is not the leader of the partition")
                 : new AppendOutcome.Rejected(Reason.NO_PARTITION, "The partition does not exist");
     }
 
@@ -509,7 +516,8 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
                     @Override
                     public void read(long offset, int maxBytes, Consumer<ReadOutcome> done) {
                         readLocal(
-                                new ReadRequest(topic, search.partition(), offset, maxBytes, false), done);
+                                new ReadRequest(topic, search.partition(), offset, maxBytes, false),
+                                done);
                     }
 
                     @Override

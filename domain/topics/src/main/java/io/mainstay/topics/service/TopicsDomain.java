@@ -12,14 +12,16 @@ import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.messaging.api.TopicRecordAccess;
+import io.mainstay.platform.WorkerPool;
 import io.mainstay.topics.api.AclStore;
-import io.mainstay.topics.api.GroupSettingStore;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
-import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.GroupSettingStore;
 import io.mainstay.topics.api.PartitionProducers;
 import io.mainstay.topics.api.ProducerTransactions;
 import io.mainstay.topics.api.QuotaStore;
 import io.mainstay.topics.api.ShareGroupDelivery;
+import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
 import io.mainstay.topics.coordinator.TransactionCoordinator;
 import io.mainstay.topics.coordinator.TransactionStateStore;
@@ -27,13 +29,11 @@ import io.mainstay.topics.state.AclsMachine;
 import io.mainstay.topics.state.ConsumerGroupsMachine;
 import io.mainstay.topics.state.GroupSettingsMachine;
 import io.mainstay.topics.state.PartitionsMachine;
+import io.mainstay.topics.state.ProducerTransactionsMachine;
 import io.mainstay.topics.state.QuotasMachine;
 import io.mainstay.topics.state.SharesMachine;
 import io.mainstay.topics.state.TopicsMachine;
-import io.mainstay.topics.state.ProducerTransactionsMachine;
 import io.mainstay.topics.stream.TopicStreamAdapter;
-import io.mainstay.messaging.api.TopicRecordAccess;
-import io.mainstay.platform.WorkerPool;
 
 import org.jspecify.annotations.Nullable;
 
@@ -98,7 +98,10 @@ public final class TopicsDomain implements Domain {
 
     private PartitionsMachine partitionsOf(int group) {
         return machines.computeIfAbsent(
-                group, id -> new PartitionsMachine(new FileBlockStore(context.platform(), indexDirectory(id))));
+                group,
+                id ->
+                        new PartitionsMachine(
+                                new FileBlockStore(context.platform(), indexDirectory(id))));
     }
 
     private static String indexDirectory(int group) {
@@ -123,7 +126,8 @@ public final class TopicsDomain implements Domain {
             FileBlockStore.deleteAll(context.platform().disk(), indexDirectory(removedGroup));
         }
         BrokerDirectory brokers =
-                new BrokerDirectory(() -> context.services().find(ClusterManager.class), hosted.nodeId());
+                new BrokerDirectory(
+                        () -> context.services().find(ClusterManager.class), hosted.nodeId());
         ReplicaTracker replicas =
                 new ReplicaTracker(
                         hosted, brokers, context.services().find(PeerRpc.class).orElse(null));
@@ -152,7 +156,11 @@ public final class TopicsDomain implements Domain {
                         hosted,
                         topicStore,
                         settings,
-                        new DeadLetterWriter(topicStore, settings, context.platform().clock(), topicStore::submit),
+                        new DeadLetterWriter(
+                                topicStore,
+                                settings,
+                                context.platform().clock(),
+                                topicStore::submit),
                         this::sharesOf);
         shares = shareService;
         context.services().register(ShareGroupDelivery.class, shareService);
@@ -170,7 +178,8 @@ public final class TopicsDomain implements Domain {
                         new ConsumerGroupCoordinator.Executors(
                                 newThread("mainstay-consumer-groups"),
                                 newThread("mainstay-group-loader")),
-                        new ConsumerGroupCoordinator.Storage(hosted.meta(), data, this::consumersOf),
+                        new ConsumerGroupCoordinator.Storage(
+                                hosted.meta(), data, this::consumersOf),
                         topicStore,
                         transactionStore,
                         shareService,
@@ -187,14 +196,18 @@ public final class TopicsDomain implements Domain {
                         () -> {});
         TransactionCoordinator transactionCoordinator =
                 new TransactionCoordinator(
-                        context.platform(), transactionStore, coordinator, topicStore::endTransaction);
+                        context.platform(),
+                        transactionStore,
+                        coordinator,
+                        topicStore::endTransaction);
         transactions = transactionCoordinator;
         context.services().register(ProducerTransactions.class, transactionCoordinator);
         context.services().register(TopicStore.class, topicStore);
         context.services()
                 .register(
                         PartitionProducers.class,
-                        new HangingTransactions(topicStore, transactionStore, context.platform().clock()));
+                        new HangingTransactions(
+                                topicStore, transactionStore, context.platform().clock()));
         AclStore aclStore = new AclService(hosted.meta(), acls);
         context.services().register(AclStore.class, aclStore);
         TopicStreamAdapter streamAdapter =

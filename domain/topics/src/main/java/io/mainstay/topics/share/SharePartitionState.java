@@ -1,9 +1,9 @@
 package io.mainstay.topics.share;
 
 import io.mainstay.topics.api.GroupSetting;
-import io.mainstay.topics.api.ShareGroupDelivery.AcquiredRange;
-import io.mainstay.topics.api.ShareGroupDelivery.AckType;
 import io.mainstay.topics.api.ShareGroupDelivery.AckBatch;
+import io.mainstay.topics.api.ShareGroupDelivery.AckType;
+import io.mainstay.topics.api.ShareGroupDelivery.AcquiredRange;
 import io.mainstay.topics.api.ShareProgress;
 import io.mainstay.topics.api.ShareProgress.DeliveryState;
 import io.mainstay.topics.api.ShareProgress.Range;
@@ -162,7 +162,8 @@ public final class SharePartitionState {
     private static void addToRanges(List<AcquiredRange> acquired, long offset, int deliveryCount) {
         AcquiredRange last = acquired.isEmpty() ? null : acquired.getLast();
         if (last != null && last.last() == offset - 1 && last.deliveryCount() == deliveryCount) {
-            acquired.set(acquired.size() - 1, new AcquiredRange(last.first(), offset, deliveryCount));
+            acquired.set(
+                    acquired.size() - 1, new AcquiredRange(last.first(), offset, deliveryCount));
         } else {
             acquired.add(new AcquiredRange(offset, offset, deliveryCount));
         }
@@ -178,7 +179,8 @@ public final class SharePartitionState {
             }
             for (long offset = range.first(); offset <= range.last(); offset++) {
                 InFlightRecord inFlightRecord = inFlight.get(offset);
-                if (offset >= start && (inFlightRecord == null || !member.equals(inFlightRecord.member))) {
+                if (offset >= start
+                        && (inFlightRecord == null || !member.equals(inFlightRecord.member))) {
                     return false;
                 }
             }
@@ -209,7 +211,8 @@ public final class SharePartitionState {
     }
 
     private void advanceStart() {
-        while (!inFlight.isEmpty() && inFlight.firstEntry().getValue().state == DeliveryState.SETTLED) {
+        while (!inFlight.isEmpty()
+                && inFlight.firstEntry().getValue().state == DeliveryState.SETTLED) {
             start = inFlight.pollFirstEntry().getKey() + 1;
         }
     }
@@ -223,7 +226,9 @@ public final class SharePartitionState {
     ///
     /// @return whether there were any
     public boolean expire(long nowMs) {
-        return releaseIf(inFlightRecord -> inFlightRecord.member != null && inFlightRecord.lockExpiryMs - nowMs <= 0);
+        return releaseIf(
+                inFlightRecord ->
+                        inFlightRecord.member != null && inFlightRecord.lockExpiryMs - nowMs <= 0);
     }
 
     private boolean releaseIf(java.util.function.Predicate<InFlightRecord> filter) {
@@ -247,7 +252,11 @@ public final class SharePartitionState {
                 break;
             }
             if (inFlightRecord.isDead()) {
-                dead.add(new DeadRecord(entry.getKey(), inFlightRecord.deliveryCount, inFlightRecord.state == DeliveryState.REJECTED));
+                dead.add(
+                        new DeadRecord(
+                                entry.getKey(),
+                                inFlightRecord.deliveryCount,
+                                inFlightRecord.state == DeliveryState.REJECTED));
             }
         }
         return dead;
@@ -276,9 +285,18 @@ public final class SharePartitionState {
                             && last.deliveryCount() == inFlightRecord.deliveryCount) {
                         ranges.set(
                                 ranges.size() - 1,
-                                new Range(last.first(), offset, inFlightRecord.state, inFlightRecord.deliveryCount));
+                                new Range(
+                                        last.first(),
+                                        offset,
+                                        inFlightRecord.state,
+                                        inFlightRecord.deliveryCount));
                     } else {
-                        ranges.add(new Range(offset, offset, inFlightRecord.state, inFlightRecord.deliveryCount));
+                        ranges.add(
+                                new Range(
+                                        offset,
+                                        offset,
+                                        inFlightRecord.state,
+                                        inFlightRecord.deliveryCount));
                     }
                 });
         return new ShareProgress(epoch, start, ranges);

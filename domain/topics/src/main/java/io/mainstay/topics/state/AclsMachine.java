@@ -3,9 +3,9 @@ package io.mainstay.topics.state;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.topics.api.KafkaAcl;
-import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.AclSet;
+import io.mainstay.topics.api.AclStore;
+import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.command.AclCommand;
 
 import java.nio.ByteBuffer;

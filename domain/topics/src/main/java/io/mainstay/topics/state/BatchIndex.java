@@ -64,7 +64,12 @@ final class BatchIndex {
 
     /// @param maxTimestampMs the batch's max timestamp, or its arrival time if its records have no
     ///     timestamp
-    void add(long baseOffset, BatchHeader header, long address, int batchBytes, long maxTimestampMs) {
+    void add(
+            long baseOffset,
+            BatchHeader header,
+            long address,
+            int batchBytes,
+            long maxTimestampMs) {
         if (count == IndexBlock.MAX_BATCHES) {
             full.add(tailBlock());
             resetTail();
@@ -100,7 +105,8 @@ final class BatchIndex {
         tailLongs[at] = location.baseOffset();
         tailLongs[at + 1] = location.address();
         tailLongs[at + 2] =
-                (long) location.bytes() << 32 | (int) (location.lastOffset() - location.baseOffset());
+                (long) location.bytes() << 32
+                        | (int) (location.lastOffset() - location.baseOffset());
         tailLongs[at + 3] = location.maxTimestampMs();
         count++;
         tailBytes += location.bytes();
@@ -300,7 +306,10 @@ final class BatchIndex {
         }
         fullPublished = full.toArray(NONE);
         int last = (int) in.getLong();
-        Check.that(last >= 0 && last <= IndexBlock.MAX_BATCHES, "Invalid batch count in an index block: %d", last);
+        Check.that(
+                last >= 0 && last <= IndexBlock.MAX_BATCHES,
+                "Invalid batch count in an index block: %d",
+                last);
         long[] longs = longs(in, last);
         for (int i = 0; i < last; i++) {
             put(IndexBlock.location(longs, i));

@@ -129,7 +129,8 @@ final class CompactedPrefix {
 
     /// Returns the payload size of this prefix, including the output of the current pass.
     long payloadBytes(long overhead) {
-        return payloadBytes(batches, overhead) + (passOutput == null ? 0 : payloadBytes(passOutput, overhead));
+        return payloadBytes(batches, overhead)
+                + (passOutput == null ? 0 : payloadBytes(passOutput, overhead));
     }
 
     private static long payloadBytes(BatchIndex index, long overhead) {
@@ -139,7 +140,8 @@ final class CompactedPrefix {
     /// See [io.mainstay.kernel.group.StateMachine#payloadsNeededFrom].
     long lowestAddress() {
         return Math.min(
-                batches.lowestAddress(), passOutput == null ? Long.MAX_VALUE : passOutput.lowestAddress());
+                batches.lowestAddress(),
+                passOutput == null ? Long.MAX_VALUE : passOutput.lowestAddress());
     }
 
     /// See [io.mainstay.kernel.group.StateMachine#forEachPayload].

@@ -21,7 +21,8 @@ import java.util.TreeMap;
 /// Replaying [#records] is equivalent to replaying every record that was ever written.
 final class ConsumerGroupTable {
 
-    private final TreeMap<byte[], ConsumerGroupRecord> latest = new TreeMap<>(Arrays::compareUnsigned);
+    private final TreeMap<byte[], ConsumerGroupRecord> latest =
+            new TreeMap<>(Arrays::compareUnsigned);
     private final TreeMap<Long, List<ConsumerGroupRecord>> pendingByProducer = new TreeMap<>();
     private long end;
 
@@ -35,7 +36,8 @@ final class ConsumerGroupTable {
             return false;
         }
         if (command.end() != TransactionEnd.NONE) {
-            List<ConsumerGroupRecord> transactionRecords = pendingByProducer.remove(command.producerId());
+            List<ConsumerGroupRecord> transactionRecords =
+                    pendingByProducer.remove(command.producerId());
             if (transactionRecords != null && command.end() == TransactionEnd.COMMIT) {
                 transactionRecords.forEach(this::put);
             }
@@ -51,15 +53,20 @@ final class ConsumerGroupTable {
                             entry.key(),
                             entry.value());
             if (record.producerId() >= 0) {
-                pendingByProducer.computeIfAbsent(record.producerId(), id -> new ArrayList<>()).add(record);
+                pendingByProducer
+                        .computeIfAbsent(record.producerId(), id -> new ArrayList<>())
+                        .add(record);
             } else {
                 put(record);
                 if (entry.value() == null && command.deletesPending()) {
-                    pendingByProducer.values()
+                    pendingByProducer
+                            .values()
                             .forEach(
                                     pending ->
                                             pending.removeIf(
-                                                    other -> Arrays.equals(other.key(), entry.key())));
+                                                    other ->
+                                                            Arrays.equals(
+                                                                    other.key(), entry.key())));
                 }
             }
         }

@@ -31,7 +31,9 @@ public final class ConsumerGroupsMachine implements StateMachine<ConsumerGroupCo
     /// Returns the records that a new coordinator must replay. Apply thread only.
     public TableContents load(int partition) {
         ConsumerGroupTable table = tables.get(partition);
-        return table == null ? new TableContents(0, List.of()) : new TableContents(table.end(), table.records());
+        return table == null
+                ? new TableContents(0, List.of())
+                : new TableContents(table.end(), table.records());
     }
 
     /// @param end the number of the next record
@@ -73,7 +75,10 @@ public final class ConsumerGroupsMachine implements StateMachine<ConsumerGroupCo
 
     @Override
     public void restore(int version, ByteBuffer section) {
-        Check.that(version == SNAPSHOT_VERSION, "Unsupported consumer groups snapshot version %d", version);
+        Check.that(
+                version == SNAPSHOT_VERSION,
+                "Unsupported consumer groups snapshot version %d",
+                version);
         tables.clear();
         FieldReader in = new FieldReader(section);
         while (in.hasMore()) {

@@ -61,7 +61,9 @@ public final class GroupSettingsMachine extends SmallSnapshotMachine<GroupSettin
         if (!settings.isEmpty()
                 && !groups.containsKey(command.group())
                 && groups.size() >= GroupSettingStore.MAX_GROUPS) {
-            return Applied.of("Too many groups with custom settings (limit: %d)".formatted(GroupSettingStore.MAX_GROUPS));
+            return Applied.of(
+                    "Too many groups with custom settings (limit: %d)"
+                            .formatted(GroupSettingStore.MAX_GROUPS));
         }
         if (settings.isEmpty()) {
             groups.remove(command.group());

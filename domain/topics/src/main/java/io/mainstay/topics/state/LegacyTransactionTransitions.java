@@ -29,7 +29,9 @@ final class LegacyTransactionTransitions {
         Producer currentProducer = current.producer();
         boolean resumes = !expected.equals(Producer.NONE);
         if (resumes && !expected.equals(currentProducer)) {
-            boolean retry = expected.id() == currentProducer.id() && expected.epoch() == current.previous().epoch();
+            boolean retry =
+                    expected.id() == currentProducer.id()
+                            && expected.epoch() == current.previous().epoch();
             return retry && current.state() == State.EMPTY
                     ? Transition.unchanged(currentProducer)
                     : Transition.rejected(Reason.FENCED);
@@ -43,7 +45,10 @@ final class LegacyTransactionTransitions {
                             resumes ? currentProducer.epoch() : -1);
             case OPEN ->
                     new Transition(
-                            current.withProducer(currentProducer.withNextEpoch(), Producer.NONE, Producer.NONE)
+                            current.withProducer(
+                                            currentProducer.withNextEpoch(),
+                                            Producer.NONE,
+                                            Producer.NONE)
                                     .withoutCommit()
                                     .decided(timeMs, false, current.number(), EndReason.UNKNOWN),
                             new Rejected(Reason.BUSY));
@@ -99,7 +104,9 @@ final class LegacyTransactionTransitions {
     }
 
     static Transition ended(long timeMs, @Nullable ProducerTransactionView current, Ended ended) {
-        return current != null && current.producer().equals(ended.producer()) && current.state().isEnding()
+        return current != null
+                        && current.producer().equals(ended.producer())
+                        && current.state().isEnding()
                 ? Transition.to(current.completed(timeMs))
                 : Transition.unchanged(ended.producer());
     }

@@ -93,7 +93,8 @@ final class PartitionState {
         Append append = checked.append();
         long producerId = append.header().producerId();
         expireProducers(timeMs);
-        AppendOutcome earlyOutcome = ProducerChecks.rejection(producers.get(producerId), checked, start);
+        AppendOutcome earlyOutcome =
+                ProducerChecks.rejection(producers.get(producerId), checked, start);
         if (earlyOutcome == null) {
             earlyOutcome = updateProducer(timeMs, append, checked.check());
         }
@@ -128,7 +129,8 @@ final class PartitionState {
 
     /// Updates the producer's state from a batch. Returns the outcome if the batch must not be
     /// stored, otherwise `null`.
-    private @Nullable AppendOutcome updateProducer(long timeMs, Append append, SequenceCheck check) {
+    private @Nullable AppendOutcome updateProducer(
+            long timeMs, Append append, SequenceCheck check) {
         expireProducers(timeMs);
         BatchHeader header = append.header();
         ProducerState producer = producers.get(header.producerId());
@@ -141,7 +143,10 @@ final class PartitionState {
             }
             producer.updateEpoch(header.producerEpoch());
             if (append.end() == TransactionEnd.ABORT && producer.transactionStartOffset >= 0) {
-                aborted = aborted.with(new AbortedTransactionEntry(producer.id, producer.transactionStartOffset, end));
+                aborted =
+                        aborted.with(
+                                new AbortedTransactionEntry(
+                                        producer.id, producer.transactionStartOffset, end));
             }
             openTransactionOffsets.remove(producer.transactionStartOffset);
             producer.transactionStartOffset = -1;
@@ -189,7 +194,8 @@ final class PartitionState {
                     .removeIf(
                             producer ->
                                     producer.transactionStartOffset < 0
-                                            && timeMs - producer.lastWriteMs >= PRODUCER_EXPIRATION_MS);
+                                            && timeMs - producer.lastWriteMs
+                                                    >= PRODUCER_EXPIRATION_MS);
         }
     }
 
@@ -266,8 +272,14 @@ final class PartitionState {
                 id,
                 start,
                 end,
-                openTransactionOffsets.isEmpty() ? end : Math.max(start, openTransactionOffsets.first()),
-                new CompactionProgress(compactedPrefix.pass(), compactedPrefix.end(), compactedPrefix.bytes(), index.bytes()),
+                openTransactionOffsets.isEmpty()
+                        ? end
+                        : Math.max(start, openTransactionOffsets.first()),
+                new CompactionProgress(
+                        compactedPrefix.pass(),
+                        compactedPrefix.end(),
+                        compactedPrefix.bytes(),
+                        index.bytes()),
                 epochs,
                 aborted,
                 publishedFullBlocks(),
@@ -327,7 +339,8 @@ final class PartitionState {
         }
         for (long left = in.getLong(); left > 0; left--) {
             state.aborted =
-                    state.aborted.with(new AbortedTransactionEntry(in.getLong(), in.getLong(), in.getLong()));
+                    state.aborted.with(
+                            new AbortedTransactionEntry(in.getLong(), in.getLong(), in.getLong()));
         }
         for (long left = in.getLong(); left > 0; left--) {
             ProducerState producer = ProducerState.read(version, in);

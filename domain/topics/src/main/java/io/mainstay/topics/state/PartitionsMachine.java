@@ -12,8 +12,8 @@ import io.mainstay.topics.api.PartitionProducers.ActiveProducer;
 import io.mainstay.topics.command.PartitionCommand;
 import io.mainstay.topics.command.PartitionCommand.Append;
 import io.mainstay.topics.command.PartitionCommand.CheckedAppend;
-import io.mainstay.topics.command.PartitionCommand.FinishCompaction;
 import io.mainstay.topics.command.PartitionCommand.Delete;
+import io.mainstay.topics.command.PartitionCommand.FinishCompaction;
 import io.mainstay.topics.command.PartitionCommand.Open;
 import io.mainstay.topics.command.PartitionCommand.Rewrite;
 import io.mainstay.topics.command.PartitionCommand.Truncate;
@@ -93,7 +93,8 @@ public final class PartitionsMachine implements StateMachine<PartitionCommand, A
     }
 
     @Override
-    public PartitionCommand decodeWithPayload(int version, ByteBuffer header, long address, int bytes) {
+    public PartitionCommand decodeWithPayload(
+            int version, ByteBuffer header, long address, int bytes) {
         return PartitionCommandCodec.decodeWithPayload(version, header, address, bytes);
     }
 
@@ -169,10 +170,12 @@ public final class PartitionsMachine implements StateMachine<PartitionCommand, A
                 changed.add(id);
                 yield new Stored(partition.start(), partition.start());
             }
-            case Rewrite batch -> applyCompactionStep(partitions.get(batch.partition()), p -> p.rewrite(batch));
+            case Rewrite batch ->
+                    applyCompactionStep(partitions.get(batch.partition()), p -> p.rewrite(batch));
             case FinishCompaction done -> {
                 changed.add(done.partition());
-                yield applyCompactionStep(partitions.get(done.partition()), p -> p.finishCompaction(done));
+                yield applyCompactionStep(
+                        partitions.get(done.partition()), p -> p.finishCompaction(done));
             }
         };
     }

@@ -66,7 +66,10 @@ final class ProducerState {
             // have expired.
             return epoch == NO_EPOCH || header.sequence() == 0 ? Order.NEXT : Order.GAP;
         }
-        int next = recentBatches.isEmpty() ? 0 : BatchHeader.sequence(recentBatches.getLast().lastSequence, 1);
+        int next =
+                recentBatches.isEmpty()
+                        ? 0
+                        : BatchHeader.sequence(recentBatches.getLast().lastSequence, 1);
         return header.sequence() == next ? Order.NEXT : Order.GAP;
     }
 
@@ -122,7 +125,8 @@ final class ProducerState {
         state.transactionStartOffset = in.getLong();
         for (long left = in.getLong(); left > 0; left--) {
             long sequences = in.getLong();
-            state.recentBatches.add(new Batch((int) (sequences >>> 32), (int) sequences, in.getLong()));
+            state.recentBatches.add(
+                    new Batch((int) (sequences >>> 32), (int) sequences, in.getLong()));
         }
         return state;
     }

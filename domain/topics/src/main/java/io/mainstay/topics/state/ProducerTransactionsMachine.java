@@ -38,7 +38,8 @@ import java.util.zip.CRC32C;
 
 /// Stores transactional ids and the state of their transactions in a raft group. The coordinator on
 /// the leader writes the transaction markers to the partitions.
-public final class ProducerTransactionsMachine implements StateMachine<ProducerTransactionCommand, Outcome> {
+public final class ProducerTransactionsMachine
+        implements StateMachine<ProducerTransactionCommand, Outcome> {
 
     private static final int FIRST_VERSION = 1;
 
@@ -87,7 +88,8 @@ public final class ProducerTransactionsMachine implements StateMachine<ProducerT
         ProducerTransactionView current = producers.get(command.name());
         Transition transition =
                 switch (command) {
-                    case Initialize init -> TransactionTransitions.initialize(timeMs, current, init);
+                    case Initialize init ->
+                            TransactionTransitions.initialize(timeMs, current, init);
                     case Enlist enlist -> TransactionTransitions.enlist(timeMs, current, enlist);
                     case Decide decide -> TransactionTransitions.decide(timeMs, current, decide);
                     case Expire expire -> TransactionTransitions.expire(timeMs, current, expire);
@@ -121,7 +123,8 @@ public final class ProducerTransactionsMachine implements StateMachine<ProducerT
                         view -> {
                             boolean expired =
                                     view.state() == State.EMPTY
-                                            && timeMs - view.sinceMs() >= TRANSACTIONAL_ID_EXPIRATION_MS;
+                                            && timeMs - view.sinceMs()
+                                                    >= TRANSACTIONAL_ID_EXPIRATION_MS;
                             if (expired) {
                                 changed.add(view.name());
                             }
@@ -133,8 +136,10 @@ public final class ProducerTransactionsMachine implements StateMachine<ProducerT
     public void publish(long appliedOffset) {
         for (String name : changed) {
             ProducerTransactionView current = producers.get(name);
-            ProducerTransactionView before = current == null ? views.remove(name) : views.put(name, current);
-            if (before != null && (current == null || current.producer().id() != before.producer().id())) {
+            ProducerTransactionView before =
+                    current == null ? views.remove(name) : views.put(name, current);
+            if (before != null
+                    && (current == null || current.producer().id() != before.producer().id())) {
                 byId.remove(before.producer().id());
             }
             if (current != null) {
@@ -209,7 +214,9 @@ public final class ProducerTransactionsMachine implements StateMachine<ProducerT
                                     : LegacyTransactionTransitions.previous(
                                             producer, previousEpoch),
                             extended ? in.number() : 0,
-                            extended ? NumberedEnum.of(EndReason.class, in.number()) : EndReason.UNKNOWN,
+                            extended
+                                    ? NumberedEnum.of(EndReason.class, in.number())
+                                    : EndReason.UNKNOWN,
                             extended
                                     ? new Producer(in.number(), (short) in.number())
                                     : Producer.NONE));

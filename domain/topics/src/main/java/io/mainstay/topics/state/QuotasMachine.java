@@ -3,11 +3,11 @@ package io.mainstay.topics.state;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.topics.api.QuotaKind;
 import io.mainstay.topics.api.QuotaEntity;
+import io.mainstay.topics.api.QuotaKind;
+import io.mainstay.topics.api.QuotaSet;
 import io.mainstay.topics.api.QuotaStore;
 import io.mainstay.topics.api.QuotaStore.Change;
-import io.mainstay.topics.api.QuotaSet;
 import io.mainstay.topics.command.QuotaCommand;
 
 import java.nio.ByteBuffer;
@@ -45,7 +45,9 @@ public final class QuotasMachine extends SmallSnapshotMachine<QuotaCommand, Stri
         TreeMap<QuotaEntity, Map<QuotaKind, Double>> changed = new TreeMap<>(next.all());
         command.changes().forEach(change -> change(changed, change));
         if (changed.size() > QuotaStore.MAX_ENTITIES) {
-            return Applied.of("Too many users and client ids with quotas (limit: %d)".formatted(QuotaStore.MAX_ENTITIES));
+            return Applied.of(
+                    "Too many users and client ids with quotas (limit: %d)"
+                            .formatted(QuotaStore.MAX_ENTITIES));
         }
         next = new QuotaSet(changed);
         return Applied.of("");

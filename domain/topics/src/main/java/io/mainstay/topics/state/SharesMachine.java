@@ -61,7 +61,8 @@ public final class SharesMachine extends SmallSnapshotMachine<ShareCommand, Bool
         boolean accepted =
                 switch (command.kind()) {
                     // A repeated epoch is a retry: it is accepted but changes nothing.
-                    case INITIALIZE -> before == null || proposed.epoch() >= before.progress.epoch();
+                    case INITIALIZE ->
+                            before == null || proposed.epoch() >= before.progress.epoch();
                     case UPDATE ->
                             before != null
                                     && proposed.epoch() == before.progress.epoch()
@@ -103,7 +104,8 @@ public final class SharesMachine extends SmallSnapshotMachine<ShareCommand, Bool
     @Override
     void write(FieldWriter out) {
         out.number(table.size());
-        table.forEach((key, stored) -> ShareCommand.write(key, stored.leaderEpoch, stored.progress, out));
+        table.forEach(
+                (key, stored) -> ShareCommand.write(key, stored.leaderEpoch, stored.progress, out));
     }
 
     @Override

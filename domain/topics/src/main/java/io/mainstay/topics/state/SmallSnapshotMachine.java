@@ -33,7 +33,11 @@ abstract class SmallSnapshotMachine<C, R> implements StateMachine<C, R> {
 
     @Override
     public final void restore(int version, ByteBuffer section) {
-        Check.that(version == SNAPSHOT_VERSION, "Unsupported snapshot of %s: version %d", id(), version);
+        Check.that(
+                version == SNAPSHOT_VERSION,
+                "Unsupported snapshot of %s: version %d",
+                id(),
+                version);
         read(new FieldReader(section));
     }
 

@@ -88,7 +88,8 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
     }
 
     @Override
-    public Applied<TopicChangeOutcome> apply(long offset, long timeMs, TopicMetadataCommand command) {
+    public Applied<TopicChangeOutcome> apply(
+            long offset, long timeMs, TopicMetadataCommand command) {
         TopicChangeOutcome outcome =
                 switch (command) {
                     case Change(UUID id, TopicChange change) -> change(id, change, false);

@@ -53,7 +53,8 @@ final class TransactionTransitions {
 
     private TransactionTransitions() {}
 
-    static Transition initialize(long timeMs, @Nullable ProducerTransactionView current, Initialize init) {
+    static Transition initialize(
+            long timeMs, @Nullable ProducerTransactionView current, Initialize init) {
         if (current == null) {
             return initialized(timeMs, init, new Producer(init.spareId(), (short) 0), 0);
         }
@@ -68,7 +69,11 @@ final class TransactionTransitions {
         }
         return switch (current.state()) {
             case EMPTY ->
-                    initialized(timeMs, init, next(current.producer(), init.spareId()), current.number());
+                    initialized(
+                            timeMs,
+                            init,
+                            next(current.producer(), init.spareId()),
+                            current.number());
             case OPEN ->
                     new Transition(
                             decided(
@@ -94,7 +99,8 @@ final class TransactionTransitions {
                         EndReason.NONE));
     }
 
-    static Transition enlist(long timeMs, @Nullable ProducerTransactionView current, Enlist enlist) {
+    static Transition enlist(
+            long timeMs, @Nullable ProducerTransactionView current, Enlist enlist) {
         if (current == null || !current.producer().equals(enlist.producer())) {
             return Transition.stale(current, enlist.producer());
         }
@@ -104,25 +110,30 @@ final class TransactionTransitions {
         ProducerTransactionView open =
                 current.state() == State.OPEN
                         ? current
-                        : current.opened(timeMs, Producer.NONE, nextNumber(timeMs, current), EndReason.NONE);
+                        : current.opened(
+                                timeMs, Producer.NONE, nextNumber(timeMs, current), EndReason.NONE);
         return Transition.to(open.with(enlist.partitions(), enlist.groups()));
     }
 
-    static Transition decide(long timeMs, @Nullable ProducerTransactionView current, Decide decide) {
+    static Transition decide(
+            long timeMs, @Nullable ProducerTransactionView current, Decide decide) {
         if (current != null && decide.bumpsEpoch() && isRetry(current, decide.producer())) {
             if (decide.commit() == current.isCommit()) {
                 return Transition.unchanged(current.nextProducer());
             }
             // Kafka Streams recovers from being fenced, but shuts down on any other error.
             return Transition.rejected(
-                    current.endReason() == EndReason.TIMED_OUT ? Reason.FENCED : Reason.WRONG_STATE);
+                    current.endReason() == EndReason.TIMED_OUT
+                            ? Reason.FENCED
+                            : Reason.WRONG_STATE);
         }
         if (current == null || !current.producer().equals(decide.producer())) {
             return Transition.stale(current, decide.producer());
         }
         if (!decide.bumpsEpoch()) {
             if (current.state() == State.OPEN) {
-                return Transition.to(decided(timeMs, current, decide.commit(), EndReason.REQUESTED));
+                return Transition.to(
+                        decided(timeMs, current, decide.commit(), EndReason.REQUESTED));
             }
             return current.endReason() != EndReason.NONE && decide.commit() == current.isCommit()
                     ? Transition.unchanged(current.producer())
@@ -136,26 +147,34 @@ final class TransactionTransitions {
         }
         // An abort without an open transaction bumps the epoch too: a record may be in flight.
         ProducerTransactionView bumped = bumped(current, current.producer(), decide.spareId());
-        ProducerTransactionView decided = decided(timeMs, bumped, decide.commit(), EndReason.REQUESTED);
+        ProducerTransactionView decided =
+                decided(timeMs, bumped, decide.commit(), EndReason.REQUESTED);
         return Transition.to(current.state() == State.EMPTY ? decided.completed(timeMs) : decided);
     }
 
     private static boolean isRetry(ProducerTransactionView current, Producer producer) {
         return !producer.equals(Producer.NONE)
                 && producer.equals(current.previous())
-                && (current.endReason() == EndReason.REQUESTED || current.endReason() == EndReason.TIMED_OUT);
+                && (current.endReason() == EndReason.REQUESTED
+                        || current.endReason() == EndReason.TIMED_OUT);
     }
 
-    static Transition expire(long timeMs, @Nullable ProducerTransactionView current, Expire expire) {
-        if (current == null || current.state() != State.OPEN || timeMs - current.sinceMs() <= current.timeoutMs()) {
+    static Transition expire(
+            long timeMs, @Nullable ProducerTransactionView current, Expire expire) {
+        if (current == null
+                || current.state() != State.OPEN
+                || timeMs - current.sinceMs() <= current.timeoutMs()) {
             return Transition.rejected(Reason.WRONG_STATE);
         }
         ProducerTransactionView bumped = bumped(current, current.producer(), expire.spareId());
         return Transition.to(decided(timeMs, bumped, false, EndReason.TIMED_OUT));
     }
 
-    static Transition complete(long timeMs, @Nullable ProducerTransactionView current, Complete complete) {
-        return current != null && current.state().isEnding() && current.number() == complete.number()
+    static Transition complete(
+            long timeMs, @Nullable ProducerTransactionView current, Complete complete) {
+        return current != null
+                        && current.state().isEnding()
+                        && current.number() == complete.number()
                 ? Transition.to(current.completed(timeMs))
                 : Transition.unchanged(Producer.NONE);
     }
@@ -163,7 +182,10 @@ final class TransactionTransitions {
     private static ProducerTransactionView decided(
             long timeMs, ProducerTransactionView current, boolean commit, EndReason reason) {
         return current.decided(
-                timeMs, commit, current.number() == 0 ? nextNumber(timeMs, current) : current.number(), reason);
+                timeMs,
+                commit,
+                current.number() == 0 ? nextNumber(timeMs, current) : current.number(),
+                reason);
     }
 
     /// Derived from the time, so that numbers also increase after a restore from a backup.
@@ -171,7 +193,8 @@ final class TransactionTransitions {
         return Math.max(current.number() + 1, timeMs * NUMBERS_PER_MS);
     }
 
-    private static ProducerTransactionView bumped(ProducerTransactionView current, Producer previous, long spareId) {
+    private static ProducerTransactionView bumped(
+            ProducerTransactionView current, Producer previous, long spareId) {
         Producer marked = current.producer().withNextEpoch();
         Producer next = next(current.producer(), spareId);
         return current.withProducer(marked, previous, next.equals(marked) ? Producer.NONE : next);

@@ -1,9 +1,9 @@
 package io.mainstay.topics.stream;
 
-import io.mainstay.topics.api.StoredRecords;
-import io.mainstay.topics.share.DeadRecord;
 import io.mainstay.messaging.api.TopicRecordAccess.Entry;
 import io.mainstay.messaging.api.TopicRecordAccess.Header;
+import io.mainstay.topics.api.StoredRecords;
+import io.mainstay.topics.share.DeadRecord;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,7 +56,10 @@ public final class DeadLetterRecords {
                 readEnd = Math.min(readEnd, read.next());
             }
         } catch (RuntimeException e) {
-            LOG.warn("Cannot read the original records of {}; their dead letters contain only headers", origin, e);
+            LOG.warn(
+                    "Cannot read the original records of {}; their dead letters contain only headers",
+                    origin,
+                    e);
         }
         List<Entry> letters = new ArrayList<>();
         int left = maxBytes;
@@ -75,7 +78,8 @@ public final class DeadLetterRecords {
         return new Batch(RecordBatchCodec.encode(letters), letters.size());
     }
 
-    private static Entry letter(Origin origin, DeadRecord dead, @Nullable Entry original, long timeMs) {
+    private static Entry letter(
+            Origin origin, DeadRecord dead, @Nullable Entry original, long timeMs) {
         List<Header> headers = new ArrayList<>();
         if (original != null) {
             original.headers().stream()

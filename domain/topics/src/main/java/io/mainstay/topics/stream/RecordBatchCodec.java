@@ -1,8 +1,8 @@
 package io.mainstay.topics.stream;
 
-import io.mainstay.topics.api.ReadOutcome.AbortedTransaction;
 import io.mainstay.messaging.api.TopicRecordAccess.Entry;
 import io.mainstay.messaging.api.TopicRecordAccess.Header;
+import io.mainstay.topics.api.ReadOutcome.AbortedTransaction;
 
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -112,7 +112,11 @@ final class RecordBatchCodec {
                                     bytes(record.key()),
                                     bytes(record.value()),
                                     Arrays.stream(record.headers())
-                                            .map(recordHeader -> new Header(recordHeader.key(), recordHeader.value()))
+                                            .map(
+                                                    recordHeader ->
+                                                            new Header(
+                                                                    recordHeader.key(),
+                                                                    recordHeader.value()))
                                             .toList()));
                 }
             }

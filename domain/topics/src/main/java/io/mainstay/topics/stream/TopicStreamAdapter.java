@@ -1,18 +1,18 @@
 package io.mainstay.topics.stream;
 
-import io.mainstay.topics.api.KafkaAcl;
-import io.mainstay.topics.api.AclStore;
-import io.mainstay.topics.api.AppendOutcome;
-import io.mainstay.topics.api.PartitionOffsets;
-import io.mainstay.topics.api.TopicStore;
-import io.mainstay.topics.api.ReadOutcome;
-import io.mainstay.topics.api.TopicChange;
-import io.mainstay.topics.api.TopicChangeOutcome;
-import io.mainstay.topics.api.TopicView;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.TopicRecordAccess;
 import io.mainstay.platform.Threads;
 import io.mainstay.platform.WorkerPool;
+import io.mainstay.topics.api.AclStore;
+import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.KafkaAcl;
+import io.mainstay.topics.api.PartitionOffsets;
+import io.mainstay.topics.api.ReadOutcome;
+import io.mainstay.topics.api.TopicChange;
+import io.mainstay.topics.api.TopicChangeOutcome;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.TopicView;
 
 import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +38,8 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
     private final WorkerPool workers;
 
     /// @param internal the names of the node's internal topics
-    public TopicStreamAdapter(TopicStore topicStore, AclStore acls, Set<String> internal, Threads threads) {
+    public TopicStreamAdapter(
+            TopicStore topicStore, AclStore acls, Set<String> internal, Threads threads) {
         this.topicStore = topicStore;
         this.acls = acls;
         this.internal = internal;
@@ -47,7 +48,8 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
 
     private boolean isRestricted(String topic) {
         return internal.contains(topic)
-                || acls.current().all().stream().anyMatch(acl -> acl.matchesResource(KafkaAcl.TOPIC, topic));
+                || acls.current().all().stream()
+                        .anyMatch(acl -> acl.matchesResource(KafkaAcl.TOPIC, topic));
     }
 
     private @Nullable TopicView open(String topic, int partition) {
@@ -62,7 +64,9 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
         }
         TopicView view = topicStore.topics().topic(topic);
         return view == null
-                ? topicStore.change(new TopicChange.Create(topic, 1, Map.of())).thenApply(this::errorMessage)
+                ? topicStore
+                        .change(new TopicChange.Create(topic, 1, Map.of()))
+                        .thenApply(this::errorMessage)
                 : CompletableFuture.completedFuture(errorMessage(view));
     }
 
@@ -135,15 +139,19 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
         PartitionOffsets range = view == null ? null : topicStore.localOffsets(view, partition);
         return range == null
                 ? null
-                : new Offsets(
-                        range.start(), range.end(), range.stableEnd(), range.bytes());
+                : new Offsets(range.start(), range.end(), range.stableEnd(), range.bytes());
     }
 
     @Override
-    public void read(String topic, int partition, long offset, int maxBytes, Consumer<ReadResult> done) {
+    public void read(
+            String topic, int partition, long offset, int maxBytes, Consumer<ReadResult> done) {
         TopicView view = open(topic, partition);
         if (view == null) {
-            done.accept(new ReadResult(List.of(), offset, "topic '%s' was deleted or is no longer accessible".formatted(topic)));
+            done.accept(
+                    new ReadResult(
+                            List.of(),
+                            offset,
+                            "topic '%s' was deleted or is no longer accessible".formatted(topic)));
             return;
         }
         topicStore.readLocal(
@@ -175,12 +183,14 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
                     // Compaction removed all records up to there.
                     yield new ReadResult(List.of(), Math.max(offset, range.stableEnd()), "");
                 }
-                RecordBatchCodec.Decoded read = RecordBatchCodec.decode(offset, records.copy(), aborted);
+                RecordBatchCodec.Decoded read =
+                        RecordBatchCodec.decode(offset, records.copy(), aborted);
                 yield new ReadResult(read.records(), read.next(), "");
             }
             case ReadOutcome.OutOfRange(PartitionOffsets range) ->
                     new ReadResult(List.of(), Math.max(offset, range.start()), "");
-            case ReadOutcome.NoPartition _ -> new ReadResult(List.of(), offset, "the topic was deleted");
+            case ReadOutcome.NoPartition _ ->
+                    new ReadResult(List.of(), offset, "the topic was deleted");
             case ReadOutcome.NotLeader _ -> new ReadResult(List.of(), offset, "");
             case ReadOutcome.Corrupt(String message) -> unreadable(offset, message);
         };
@@ -196,9 +206,12 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
         }
         // After a failure the reader starts at the oldest record, which skips none.
         var _ =
-                topicStore.offsetForTime(view, partition, timeMs)
+                topicStore
+                        .offsetForTime(view, partition, timeMs)
                         .thenApply(
-                                found -> found.map(TopicStore.TimedOffset::offset).orElse(range.end()))
+                                found ->
+                                        found.map(TopicStore.TimedOffset::offset)
+                                                .orElse(range.end()))
                         .exceptionally(_ -> range.start())
                         .thenAccept(done);
     }
@@ -206,7 +219,9 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
     @Override
     public AutoCloseable watch(String topic, int partition, Runnable changed) {
         TopicView view = topicStore.topics().topic(topic);
-        return view == null ? () -> {} : topicStore.watch(List.of(view.partitionId(partition)), changed);
+        return view == null
+                ? () -> {}
+                : topicStore.watch(List.of(view.partitionId(partition)), changed);
     }
 
     @Override

@@ -12,7 +12,8 @@ import java.util.Objects;
 /// constant time, provided that [#with] is called on the latest version only.
 public final class AbortedTransactions extends AbstractList<AbortedTransactionEntry> {
 
-    public static final AbortedTransactions NONE = new AbortedTransactions(new AbortedTransactionEntry[0], 0, 0, 0);
+    public static final AbortedTransactions NONE =
+            new AbortedTransactions(new AbortedTransactionEntry[0], 0, 0, 0);
 
     private static final int MIN_CAPACITY = 8;
 
@@ -23,7 +24,8 @@ public final class AbortedTransactions extends AbstractList<AbortedTransactionEn
     /// The largest offset span of any transaction, which bounds a search.
     private final long maxSpan;
 
-    private AbortedTransactions(AbortedTransactionEntry[] shared, int begin, int end, long maxSpan) {
+    private AbortedTransactions(
+            AbortedTransactionEntry[] shared, int begin, int end, long maxSpan) {
         this.shared = shared;
         this.begin = begin;
         this.end = end;

@@ -150,7 +150,8 @@ public record PartitionView(
             for (int i = 0; i < block.count(); i++) {
                 BatchLocation location = IndexBlock.location(longs, i);
                 if (location.lastOffset() >= firstVisibleOffset(block)
-                        && (newest == null || location.maxTimestampMs() > newest.maxTimestampMs())) {
+                        && (newest == null
+                                || location.maxTimestampMs() > newest.maxTimestampMs())) {
                     newest = location;
                 }
             }
@@ -192,7 +193,8 @@ public record PartitionView(
                 }
                 boolean expired =
                         location.maxTimestampMs() < cutoffMs
-                                || (retentionBytes >= 0 && left - location.bytes() >= retentionBytes);
+                                || (retentionBytes >= 0
+                                        && left - location.bytes() >= retentionBytes);
                 if (!expired) {
                     return newStart;
                 }

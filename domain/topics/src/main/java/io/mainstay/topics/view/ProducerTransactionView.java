@@ -95,7 +95,8 @@ public record ProducerTransactionView(
     }
 
     /// Opens the next transaction, which has no partitions yet.
-    public ProducerTransactionView opened(long timeMs, Producer retainedPrevious, long next, EndReason initialEndReason) {
+    public ProducerTransactionView opened(
+            long timeMs, Producer retainedPrevious, long next, EndReason initialEndReason) {
         return new ProducerTransactionView(
                 name,
                 producer,
@@ -112,7 +113,8 @@ public record ProducerTransactionView(
     }
 
     /// Adds partitions to the open transaction.
-    public ProducerTransactionView with(Collection<Long> morePartitions, Collection<Integer> moreGroups) {
+    public ProducerTransactionView with(
+            Collection<Long> morePartitions, Collection<Integer> moreGroups) {
         return new ProducerTransactionView(
                 name,
                 producer,
@@ -169,7 +171,8 @@ public record ProducerTransactionView(
     }
 
     /// Records the decision to commit or abort. The markers are still to be written.
-    public ProducerTransactionView decided(long timeMs, boolean commit, long transactionNumber, EndReason reason) {
+    public ProducerTransactionView decided(
+            long timeMs, boolean commit, long transactionNumber, EndReason reason) {
         return new ProducerTransactionView(
                 name,
                 producer,

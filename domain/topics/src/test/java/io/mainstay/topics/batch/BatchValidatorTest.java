@@ -97,7 +97,9 @@ class BatchValidatorTest {
 
     private static Result validate(ByteBuffer batch, BatchPolicy policy) {
         Rejected rejected = BatchRules.validate(batch, policy.maxBatchBytes());
-        return rejected == null ? BatchValidator.validate(batch, policy, NOW) : new Invalid(rejected);
+        return rejected == null
+                ? BatchValidator.validate(batch, policy, NOW)
+                : new Invalid(rejected);
     }
 
     private static Rejected rejected(ByteBuffer batch, BatchPolicy policy) {

@@ -61,7 +61,9 @@ class CompactionPassTest {
     private AppendOutcome apply(ByteBuffer command) {
         ByteBuffer whole = command.duplicate();
         for (int head :
-                new int[] {PartitionCommandCodec.APPEND_BYTES, PartitionCommandCodec.APPEND_BYTES - 1}) {
+                new int[] {
+                    PartitionCommandCodec.APPEND_BYTES, PartitionCommandCodec.APPEND_BYTES - 1
+                }) {
             if (whole.remaining() > head) {
                 payloads.put(address + head, whole.slice(head, whole.remaining() - head));
             }
@@ -78,7 +80,8 @@ class CompactionPassTest {
     }
 
     private long append(MemoryRecords records, TransactionEnd end) {
-        AppendOutcome outcome = apply(PartitionCommandCodec.append(PARTITION, 1, end, records.buffer()));
+        AppendOutcome outcome =
+                apply(PartitionCommandCodec.append(PARTITION, 1, end, records.buffer()));
         return ((Stored) outcome).baseOffset();
     }
 
@@ -88,7 +91,12 @@ class CompactionPassTest {
 
     private boolean compact(long limit, long offsetMapBytes) {
         PartitionView view = view();
-        CompactionFilter sieve = new CompactionFilter(new KeyOffsetMap(offsetMapBytes), view.aborted(), nowMs, DELETE_RETENTION_MS);
+        CompactionFilter sieve =
+                new CompactionFilter(
+                        new KeyOffsetMap(offsetMapBytes),
+                        view.aborted(),
+                        nowMs,
+                        DELETE_RETENTION_MS);
         try {
             return new CompactionPass(view, new MachineStorage(), sieve).run(limit);
         } catch (IOException e) {
@@ -205,7 +213,8 @@ class CompactionPassTest {
         SimpleRecord[] all = records.toArray(SimpleRecord[]::new);
         if (kind > 2) {
             Compression how = random.nextBoolean() ? Compression.NONE : Compression.gzip().build();
-            expectWritten(append(MemoryRecords.withRecords(how, all), TransactionEnd.NONE), records);
+            expectWritten(
+                    append(MemoryRecords.withRecords(how, all), TransactionEnd.NONE), records);
             return;
         }
         long producer = applied + 1;
@@ -231,7 +240,8 @@ class CompactionPassTest {
             SimpleRecord record = records.get(i);
             expected.put(
                     text(record.key()),
-                    new LatestValue(base + i, record.value() == null ? null : text(record.value())));
+                    new LatestValue(
+                            base + i, record.value() == null ? null : text(record.value())));
         }
     }
 
@@ -266,7 +276,8 @@ class CompactionPassTest {
                 });
         List<Long> named = new ArrayList<>();
         machine.forEachPayload(0, Long.MAX_VALUE, (at, bytes) -> named.add(at));
-        for (BatchLocation location : view().batches(view().start(), view().end(), Integer.MAX_VALUE)) {
+        for (BatchLocation location :
+                view().batches(view().start(), view().end(), Integer.MAX_VALUE)) {
             assertThat(named).contains(location.address());
         }
         assertThat(machine.payloadsNeededFrom())
@@ -306,7 +317,9 @@ class CompactionPassTest {
                         return super.write(commands);
                     }
                 };
-        CompactionFilter sieve = new CompactionFilter(new KeyOffsetMap(OFFSET_MAP_BYTES), List.of(), nowMs, DELETE_RETENTION_MS);
+        CompactionFilter sieve =
+                new CompactionFilter(
+                        new KeyOffsetMap(OFFSET_MAP_BYTES), List.of(), nowMs, DELETE_RETENTION_MS);
         boolean done;
         try {
             done = new CompactionPass(before, interrupted, sieve).run(9);

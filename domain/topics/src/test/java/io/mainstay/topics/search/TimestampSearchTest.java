@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.PayloadStore;
+import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.ArrivalMark;
 import io.mainstay.topics.api.TopicStore.TimedOffset;
 import io.mainstay.topics.api.TopicView;
@@ -13,7 +14,6 @@ import io.mainstay.topics.command.PartitionCommandCodec;
 import io.mainstay.topics.rules.RetentionRules;
 import io.mainstay.topics.state.PartitionsMachine;
 import io.mainstay.topics.view.PartitionView;
-import io.mainstay.platform.Clock;
 
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -76,7 +76,9 @@ class TimestampSearchTest {
         int address = journal.position();
         journal.put(command.duplicate());
         machine.apply(
-                ++offset, ARRIVAL_MS, machine.decode(PartitionCommandCodec.LEVEL, command, address));
+                ++offset,
+                ARRIVAL_MS,
+                machine.decode(PartitionCommandCodec.LEVEL, command, address));
         machine.publish(offset);
     }
 

@@ -26,7 +26,8 @@ class BatchValidationQueueTest {
     private final Deque<Runnable> worker = new ArrayDeque<>();
     private final List<String> results = new ArrayList<>();
 
-    private void submit(BatchValidationQueue queue, String name, long partition, Compression codec) {
+    private void submit(
+            BatchValidationQueue queue, String name, long partition, Compression codec) {
         ByteBuffer batch = MemoryRecords.withRecords(codec, new SimpleRecord(new byte[1])).buffer();
         queue.submit(
                 partition,

@@ -9,16 +9,16 @@ import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.SimHost;
+import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.SimulatedRpcNetwork;
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicView;
+import io.mainstay.topics.command.ProducerTransactionCommand;
 import io.mainstay.topics.command.TopicMetadataCommand;
 import io.mainstay.topics.command.TopicMetadataCommandCodec;
-import io.mainstay.topics.command.ProducerTransactionCommand;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
 import io.mainstay.topics.coordinator.TransactionCoordinator;
 import io.mainstay.topics.view.PartitionView;
@@ -61,7 +61,11 @@ class CoordinatorSimulationTest {
     private static void run(String test, int seeds, Supplier<FaultMix> faults) {
         Totals totals = new Totals();
         SimulationRunner.run(
-                "domain/topics CoordinatorSimulationTest#" + test, seeds, 3, faults, totals::nextRun);
+                "domain/topics CoordinatorSimulationTest#" + test,
+                seeds,
+                3,
+                faults,
+                totals::nextRun);
         totals.countLastRun();
         for (int group = 0; group < Clients.GROUPS; group++) {
             assertThat(totals.commits[group]).isGreaterThanOrEqualTo(totals.runs);
@@ -104,7 +108,10 @@ class CoordinatorSimulationTest {
     private static final class Clients implements SimWorkload {
         static final int GROUPS = 6;
         private static final List<String> TOPICS =
-                List.of(ConsumerGroupCoordinator.TOPIC, TransactionCoordinator.TOPIC, SimulatedCluster.TOPIC);
+                List.of(
+                        ConsumerGroupCoordinator.TOPIC,
+                        TransactionCoordinator.TOPIC,
+                        SimulatedCluster.TOPIC);
 
         final List<SimulatedConsumerGroup> groups = new ArrayList<>();
         private final List<SimulatedProducer> producers = new ArrayList<>();
@@ -143,7 +150,9 @@ class CoordinatorSimulationTest {
                 broker.reject(ProposalOutcome.Reason.DISK_FULL, random.nextLong(500 * MS));
             } else if (draw > 0 && draw < 10) {
                 broker.reject(
-                        draw < 6 ? ProposalOutcome.Reason.OVERLOADED : ProposalOutcome.Reason.UNAVAILABLE,
+                        draw < 6
+                                ? ProposalOutcome.Reason.OVERLOADED
+                                : ProposalOutcome.Reason.UNAVAILABLE,
                         random.nextLong(30 * MS));
             }
         }
@@ -171,9 +180,12 @@ class CoordinatorSimulationTest {
         @Override
         public Command command(int group, long number, RandomGenerator random) {
             if (!GroupKind.META.has(group)) {
-                ProducerTransactionCommand nothing = new ProducerTransactionCommand.Complete("nobody", 1);
+                ProducerTransactionCommand nothing =
+                        new ProducerTransactionCommand.Complete("nobody", 1);
                 return new Command(
-                        MachineId.PRODUCERS, nothing.level(), ProducerTransactionCommand.encode(nothing));
+                        MachineId.PRODUCERS,
+                        nothing.level(),
+                        ProducerTransactionCommand.encode(nothing));
             }
             int index = (int) (number % TOPICS.size());
             String topic = TOPICS.get(index);

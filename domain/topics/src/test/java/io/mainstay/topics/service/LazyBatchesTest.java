@@ -92,7 +92,9 @@ class LazyBatchesTest {
         apply(PartitionCommandCodec.open(PARTITION));
         for (int i = 0; i < BATCHES; i++) {
             ByteBuffer batch = TestBatches.plain(RECORDS, i);
-            apply(PartitionCommandCodec.append(PARTITION, i < 3 ? 1 : 2, TransactionEnd.NONE, batch));
+            apply(
+                    PartitionCommandCodec.append(
+                            PARTITION, i < 3 ? 1 : 2, TransactionEnd.NONE, batch));
         }
         machine.publish(1);
         view = Objects.requireNonNull(machine.partition(PARTITION));
@@ -127,7 +129,10 @@ class LazyBatchesTest {
         List<BatchLocation> wanted = locations.subList(from, to);
         List<ByteBuffer> payloads =
                 wanted.stream()
-                        .map(location -> journal.all.slice((int) location.address(), location.bytes()))
+                        .map(
+                                location ->
+                                        journal.all.slice(
+                                                (int) location.address(), location.bytes()))
                         .toList();
         ByteBuffer whole = StoredBatches.of(view, wanted, payloads).copy();
         assertThat(MemoryRecords.readableRecords(sent).batches()).hasSize(to - from);
@@ -161,7 +166,8 @@ class LazyBatchesTest {
     void corruptBytesAreNeverSent() throws IOException {
         BatchLocation location = locations.get(4);
         for (int at = BatchHeader.MAGIC_AT; at <= BatchHeader.BYTES; at++) {
-            journal.flipped = location.address() + (at < BatchHeader.BYTES ? at : location.bytes() - 1);
+            journal.flipped =
+                    location.address() + (at < BatchHeader.BYTES ? at : location.bytes() - 1);
             assertBatches(0, 4, sent(read(0)));
             assertBatches(4, BATCHES, sent(read(4)));
         }

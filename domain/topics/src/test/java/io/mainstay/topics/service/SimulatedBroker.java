@@ -4,12 +4,14 @@ import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupKind;
-import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.Proposal;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.SimHost;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.platform.Platform;
+import io.mainstay.platform.Threads;
 import io.mainstay.topics.api.ShareGroupPartition;
 import io.mainstay.topics.api.ShareProgress;
 import io.mainstay.topics.api.ShareProgressStore;
@@ -18,10 +20,8 @@ import io.mainstay.topics.coordinator.TransactionCoordinator;
 import io.mainstay.topics.coordinator.TransactionStateStore;
 import io.mainstay.topics.state.ConsumerGroupsMachine;
 import io.mainstay.topics.state.PartitionsMachine;
-import io.mainstay.topics.state.TopicsMachine;
 import io.mainstay.topics.state.ProducerTransactionsMachine;
-import io.mainstay.platform.Platform;
-import io.mainstay.platform.Threads;
+import io.mainstay.topics.state.TopicsMachine;
 
 import org.jspecify.annotations.Nullable;
 
@@ -94,7 +94,8 @@ final class SimulatedBroker {
         List<RaftGroup> data =
                 host.groups().hosted(GroupKind.DATA).stream().map(this::faulty).toList();
         TransactionStateStore log =
-                new TransactionStateStore(data, topicStore, producers::get, () -> FormatLevel.NEWEST);
+                new TransactionStateStore(
+                        data, topicStore, producers::get, () -> FormatLevel.NEWEST);
         topicStore.setTransactionStore(log);
         groups =
                 new ConsumerGroupCoordinator(
@@ -113,7 +114,8 @@ final class SimulatedBroker {
                     topics.onChange(groups::onTopicsChanged);
                 },
                 () -> {});
-        transactions = new TransactionCoordinator(platform, log, groups, topicStore::endTransaction);
+        transactions =
+                new TransactionCoordinator(platform, log, groups, topicStore::endTransaction);
     }
 
     /// Rejects writes that need disk space, for the given time.
@@ -136,7 +138,9 @@ final class SimulatedBroker {
                             if (needsSpace && rejection != null) {
                                 ((Proposal) arguments[0])
                                         .completion()
-                                        .onComplete(new ProposalOutcome.Rejected(rejection, "injected"));
+                                        .onComplete(
+                                                new ProposalOutcome.Rejected(
+                                                        rejection, "injected"));
                                 return null;
                             }
                             if (name.equals("awaitReadable") && readsWithoutBarrier) {
@@ -173,7 +177,8 @@ final class SimulatedBroker {
 
     private static final class NoShares implements ShareProgressStore {
         @Override
-        public CompletableFuture<Boolean> initialize(ShareGroupPartition key, int epoch, long start) {
+        public CompletableFuture<Boolean> initialize(
+                ShareGroupPartition key, int epoch, long start) {
             throw new AssertionError("a share group");
         }
 

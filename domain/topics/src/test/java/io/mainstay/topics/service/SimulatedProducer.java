@@ -263,7 +263,9 @@ final class SimulatedProducer {
             group.allow(transaction.offset);
         }
         call(
-                broker -> broker.transactions.endTransaction(name, transaction.producer, commit, version2),
+                broker ->
+                        broker.transactions.endTransaction(
+                                name, transaction.producer, commit, version2),
                 outcome -> {
                     if (outcome instanceof Done(Producer next)) {
                         onEnded(transaction, commit, next);

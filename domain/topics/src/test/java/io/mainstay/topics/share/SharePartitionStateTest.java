@@ -2,9 +2,9 @@ package io.mainstay.topics.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.topics.api.ShareGroupDelivery.AcquiredRange;
-import io.mainstay.topics.api.ShareGroupDelivery.AckType;
 import io.mainstay.topics.api.ShareGroupDelivery.AckBatch;
+import io.mainstay.topics.api.ShareGroupDelivery.AckType;
+import io.mainstay.topics.api.ShareGroupDelivery.AcquiredRange;
 import io.mainstay.topics.api.ShareGroupPartition;
 import io.mainstay.topics.api.ShareProgress;
 import io.mainstay.topics.command.ShareCommand;
@@ -28,7 +28,8 @@ class SharePartitionStateTest {
     private static final String BOB = "bob";
     private static final int LOCK_MS = 30_000;
 
-    private final SharePartitionState records = new SharePartitionState(new ShareProgress(1, 10, List.of()));
+    private final SharePartitionState records =
+            new SharePartitionState(new ShareProgress(1, 10, List.of()));
 
     private boolean acknowledge(String member, long first, long last, AckType... each) {
         return records.acknowledge(member, List.of(new AckBatch(first, last, List.of(each))), 0);
@@ -40,10 +41,12 @@ class SharePartitionStateTest {
 
     @Test
     void abortedRecordsAreNeverDelivered() {
-        List<AbortedRange> first = List.of(new AbortedRange(10, 9_999), new AbortedRange(10_002, 10_003));
+        List<AbortedRange> first =
+                List.of(new AbortedRange(10, 9_999), new AbortedRange(10_002, 10_003));
 
         assertThat(records.acquire(ANN, 10, 10_005, first, 100, 0))
-                .containsExactly(new AcquiredRange(10_000, 10_001, 1), new AcquiredRange(10_004, 10_004, 1));
+                .containsExactly(
+                        new AcquiredRange(10_000, 10_001, 1), new AcquiredRange(10_004, 10_004, 1));
         assertThat(acknowledge(ANN, 10_000, 10_001, AckType.ACCEPT)).isTrue();
         assertThat(records.progress().start()).isEqualTo(10_004);
         assertThat(acknowledge(ANN, 10_004, 10_004, AckType.RELEASE)).isTrue();
@@ -78,7 +81,8 @@ class SharePartitionStateTest {
     void unackedRecordIsDeliveredAtMostFiveTimes() {
         long now = 0;
         for (int delivery = 1; delivery <= 5; delivery++) {
-            assertThat(acquire(ANN, 10, 11, 1, now)).containsExactly(new AcquiredRange(10, 10, delivery));
+            assertThat(acquire(ANN, 10, 11, 1, now))
+                    .containsExactly(new AcquiredRange(10, 10, delivery));
             assertThat(records.expire(now + LOCK_MS - 1)).isFalse();
             assertThat(
                             records.acknowledge(
@@ -147,7 +151,8 @@ class SharePartitionStateTest {
             SharesMachine table = new SharesMachine();
             ShareGroupPartition key = new ShareGroupPartition("g", 7);
             write(table, Kind.INITIALIZE, key, new ShareProgress(1, 0, List.of()));
-            SharePartitionState leader = new SharePartitionState(new ShareProgress(1, 0, List.of()));
+            SharePartitionState leader =
+                    new SharePartitionState(new ShareProgress(1, 0, List.of()));
             Set<Long> done = new HashSet<>();
             Map<Long, String> taken = new HashMap<>();
             Map<Long, Integer> deliveries = new HashMap<>();
@@ -168,7 +173,12 @@ class SharePartitionStateTest {
                         if (next >= 0 && next < 50) {
                             for (AcquiredRange range :
                                     leader.acquire(
-                                            member, next, 50, List.of(), 1 + random.nextInt(9), 0)) {
+                                            member,
+                                            next,
+                                            50,
+                                            List.of(),
+                                            1 + random.nextInt(9),
+                                            0)) {
                                 for (long i = range.first(); i <= range.last(); i++) {
                                     assertThat(done).doesNotContain(i);
                                     assertThat(taken.put(i, member)).isNull();
@@ -224,7 +234,8 @@ class SharePartitionStateTest {
         write(table, Kind.INITIALIZE, key, new ShareProgress(1, 5, List.of()));
         assertThat(table.progress(key).start()).isEqualTo(8);
 
-        ShareCommand old = new ShareCommand(Kind.UPDATE, key, 2, new ShareProgress(1, 6, List.of()));
+        ShareCommand old =
+                new ShareCommand(Kind.UPDATE, key, 2, new ShareProgress(1, 6, List.of()));
         assertThat(table.apply(0, 0, old).reply()).isFalse();
         write(table, Kind.INITIALIZE, key, new ShareProgress(2, 0, List.of()));
         ShareCommand before =

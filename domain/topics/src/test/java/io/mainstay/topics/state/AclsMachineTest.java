@@ -2,8 +2,8 @@ package io.mainstay.topics.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.AclSet;
+import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.command.AclCommand;
 
 import org.junit.jupiter.api.Test;
@@ -19,7 +19,8 @@ class AclsMachineTest {
 
     private static KafkaAcl topic(
             byte pattern, String name, String who, byte operation, byte permission) {
-        return new KafkaAcl(KafkaAcl.TOPIC, pattern, name, who, KafkaAcl.ANY, operation, permission);
+        return new KafkaAcl(
+                KafkaAcl.TOPIC, pattern, name, who, KafkaAcl.ANY, operation, permission);
     }
 
     private static AclSet of(KafkaAcl... acls) {
@@ -30,29 +31,52 @@ class AclsMachineTest {
     void resourceWithoutAclsIsOpen() {
         AclSet acls = of(topic(KafkaAcl.LITERAL, "orders", ANN, KafkaAcl.READ, KafkaAcl.ALLOW));
 
-        assertThat(acls.isAllowed(BOB, CLIENT_HOST, KafkaAcl.WRITE, KafkaAcl.TOPIC, "payments")).isTrue();
-        assertThat(acls.isAllowed(BOB, CLIENT_HOST, KafkaAcl.READ, KafkaAcl.GROUP, "orders")).isTrue();
-        assertThat(acls.isAllowed(BOB, CLIENT_HOST, KafkaAcl.READ, KafkaAcl.TOPIC, "orders")).isFalse();
-        assertThat(acls.isAllowed(ANN, CLIENT_HOST, KafkaAcl.READ, KafkaAcl.TOPIC, "orders")).isTrue();
-        assertThat(acls.isAllowed(ANN, CLIENT_HOST, KafkaAcl.DESCRIBE, KafkaAcl.TOPIC, "orders")).isTrue();
-        assertThat(acls.isAllowed(ANN, CLIENT_HOST, KafkaAcl.WRITE, KafkaAcl.TOPIC, "orders")).isFalse();
+        assertThat(acls.isAllowed(BOB, CLIENT_HOST, KafkaAcl.WRITE, KafkaAcl.TOPIC, "payments"))
+                .isTrue();
+        assertThat(acls.isAllowed(BOB, CLIENT_HOST, KafkaAcl.READ, KafkaAcl.GROUP, "orders"))
+                .isTrue();
+        assertThat(acls.isAllowed(BOB, CLIENT_HOST, KafkaAcl.READ, KafkaAcl.TOPIC, "orders"))
+                .isFalse();
+        assertThat(acls.isAllowed(ANN, CLIENT_HOST, KafkaAcl.READ, KafkaAcl.TOPIC, "orders"))
+                .isTrue();
+        assertThat(acls.isAllowed(ANN, CLIENT_HOST, KafkaAcl.DESCRIBE, KafkaAcl.TOPIC, "orders"))
+                .isTrue();
+        assertThat(acls.isAllowed(ANN, CLIENT_HOST, KafkaAcl.WRITE, KafkaAcl.TOPIC, "orders"))
+                .isFalse();
     }
 
     @Test
     void denyTakesPrecedenceOverAllow() {
         AclSet acls =
                 of(
-                        topic(KafkaAcl.LITERAL, "*", KafkaAcl.ALL_USERS, KafkaAcl.ALL, KafkaAcl.ALLOW),
+                        topic(
+                                KafkaAcl.LITERAL,
+                                "*",
+                                KafkaAcl.ALL_USERS,
+                                KafkaAcl.ALL,
+                                KafkaAcl.ALLOW),
                         topic(KafkaAcl.PREFIXED, "pay", BOB, KafkaAcl.WRITE, KafkaAcl.DENY));
 
-        assertThat(acls.isAllowed(BOB, CLIENT_HOST, KafkaAcl.WRITE, KafkaAcl.TOPIC, "payments")).isFalse();
-        assertThat(acls.isAllowed(BOB, CLIENT_HOST, KafkaAcl.READ, KafkaAcl.TOPIC, "payments")).isTrue();
-        assertThat(acls.isAllowed(BOB, CLIENT_HOST, KafkaAcl.WRITE, KafkaAcl.TOPIC, "orders")).isTrue();
+        assertThat(acls.isAllowed(BOB, CLIENT_HOST, KafkaAcl.WRITE, KafkaAcl.TOPIC, "payments"))
+                .isFalse();
+        assertThat(acls.isAllowed(BOB, CLIENT_HOST, KafkaAcl.READ, KafkaAcl.TOPIC, "payments"))
+                .isTrue();
+        assertThat(acls.isAllowed(BOB, CLIENT_HOST, KafkaAcl.WRITE, KafkaAcl.TOPIC, "orders"))
+                .isTrue();
     }
 
     @Test
     void aclAppliesOnlyToItsHost() {
-        AclSet acls = of(new KafkaAcl(KafkaAcl.TOPIC, KafkaAcl.LITERAL, "t", ANN, CLIENT_HOST, KafkaAcl.READ, KafkaAcl.ALLOW));
+        AclSet acls =
+                of(
+                        new KafkaAcl(
+                                KafkaAcl.TOPIC,
+                                KafkaAcl.LITERAL,
+                                "t",
+                                ANN,
+                                CLIENT_HOST,
+                                KafkaAcl.READ,
+                                KafkaAcl.ALLOW));
 
         assertThat(acls.isAllowed(ANN, CLIENT_HOST, KafkaAcl.READ, KafkaAcl.TOPIC, "t")).isTrue();
         assertThat(acls.isAllowed(ANN, "10.0.0.8", KafkaAcl.READ, KafkaAcl.TOPIC, "t")).isFalse();

@@ -3,9 +3,9 @@ package io.mainstay.topics.state;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.SimHost;
+import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.topics.TestBatches;
 import io.mainstay.topics.api.ProducerTransactions.Producer;
 import io.mainstay.topics.command.ConsumerGroupCommand;
@@ -28,7 +28,9 @@ class PartitionSimulationTest {
     @Test
     void threeReplicasAgreeUnderEveryFault() {
         SimulationRunner.run(
-                "domain/topics LogSimulationTest#threeMembersAgreeUnderEveryFault", 5, Records::new);
+                "domain/topics LogSimulationTest#threeMembersAgreeUnderEveryFault",
+                5,
+                Records::new);
     }
 
     private static final class Records implements SimWorkload {

@@ -98,7 +98,9 @@ class PartitionsMachineTest {
         assertThat(view().end()).isEqualTo(4);
         BatchLocation second = view().batches(3, 4, 1 << 20).getFirst();
         assertThat(second.baseOffset()).isEqualTo(3);
-        assertThat(view().batches(2, 4, 1)).extracting(BatchLocation::baseOffset).containsExactly(0L);
+        assertThat(view().batches(2, 4, 1))
+                .extracting(BatchLocation::baseOffset)
+                .containsExactly(0L);
     }
 
     @Test
@@ -115,7 +117,8 @@ class PartitionsMachineTest {
     void sequenceGapIsDetected() {
         append(TestBatches.idempotent(2, 5, 0, 0));
 
-        assertThat(reason(append(TestBatches.idempotent(1, 5, 0, 3)))).isEqualTo(Reason.SEQUENCE_GAP);
+        assertThat(reason(append(TestBatches.idempotent(1, 5, 0, 3))))
+                .isEqualTo(Reason.SEQUENCE_GAP);
         assertThat(append(TestBatches.idempotent(1, 5, 0, 2))).isEqualTo(new Stored(2, 0));
     }
 
@@ -124,7 +127,8 @@ class PartitionsMachineTest {
         append(TestBatches.idempotent(2, 5, 0, 0));
 
         assertThat(append(TestBatches.idempotent(1, 5, 1, 0))).isEqualTo(new Stored(2, 0));
-        assertThat(reason(append(TestBatches.idempotent(1, 5, 0, 2)))).isEqualTo(Reason.PRODUCER_FENCED);
+        assertThat(reason(append(TestBatches.idempotent(1, 5, 0, 2))))
+                .isEqualTo(Reason.PRODUCER_FENCED);
     }
 
     @Test
@@ -180,7 +184,8 @@ class PartitionsMachineTest {
 
         assertThat(Objects.requireNonNull(view().firstBatchSince(150)).baseOffset()).isEqualTo(1);
         assertThat(view().firstBatchSince(301)).isNull();
-        assertThat(Objects.requireNonNull(view().batchWithMaxTimestamp()).baseOffset()).isEqualTo(1);
+        assertThat(Objects.requireNonNull(view().batchWithMaxTimestamp()).baseOffset())
+                .isEqualTo(1);
         assertThat(view().epochOf(1)).isEqualTo(2);
         assertThat(view().epochOf(2)).isEqualTo(5);
         assertThat(view().endOfEpoch(4, 5)).containsExactly(2, 2);

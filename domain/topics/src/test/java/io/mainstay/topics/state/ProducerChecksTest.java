@@ -87,7 +87,12 @@ class ProducerChecksTest {
     void aPlainBatchInsideATransactionIsRejected() {
         record(1, 0);
 
-        assertThat(reason(append(0, TransactionEnd.NONE, TestBatches.idempotent(1, PRODUCER, 0, 1))))
+        assertThat(
+                        reason(
+                                append(
+                                        0,
+                                        TransactionEnd.NONE,
+                                        TestBatches.idempotent(1, PRODUCER, 0, 1))))
                 .isEqualTo(Reason.OUTSIDE_TRANSACTION);
     }
 

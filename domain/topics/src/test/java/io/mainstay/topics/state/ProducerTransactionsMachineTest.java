@@ -103,6 +103,7 @@ class ProducerTransactionsMachineTest {
     void unknownProducersAreRejected() {
         assertThat(add(at(0))).isEqualTo(new Rejected(Reason.UNKNOWN_PRODUCER));
         begin();
-        assertThat(add(new Producer(1, (short) 0))).isEqualTo(new Rejected(Reason.UNKNOWN_PRODUCER));
+        assertThat(add(new Producer(1, (short) 0)))
+                .isEqualTo(new Rejected(Reason.UNKNOWN_PRODUCER));
     }
 }

@@ -1,15 +1,15 @@
 package io.mainstay.topics.state;
 
+import static io.mainstay.topics.api.QuotaEntity.DEFAULT;
 import static io.mainstay.topics.api.QuotaKind.FETCHED;
 import static io.mainstay.topics.api.QuotaKind.PRODUCED;
-import static io.mainstay.topics.api.QuotaEntity.DEFAULT;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.topics.api.QuotaEntity;
-import io.mainstay.topics.api.QuotaStore.Change;
 import io.mainstay.topics.api.QuotaSet;
 import io.mainstay.topics.api.QuotaSet.EffectiveQuota;
+import io.mainstay.topics.api.QuotaStore.Change;
 import io.mainstay.topics.command.QuotaCommand;
 
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,8 @@ class QuotasMachineTest {
         return machine.view().resolve(PRODUCED, user, client);
     }
 
-    private static EffectiveQuota quota(@Nullable String user, @Nullable String client, double rate) {
+    private static EffectiveQuota quota(
+            @Nullable String user, @Nullable String client, double rate) {
         return new EffectiveQuota(new QuotaEntity(user, client), rate);
     }
 

@@ -33,7 +33,8 @@ class TopicsMachineTest {
                 0,
                 0,
                 machine.decode(
-                        TopicMetadataCommandCodec.level(command), TopicMetadataCommandCodec.encode(command)));
+                        TopicMetadataCommandCodec.level(command),
+                        TopicMetadataCommandCodec.encode(command)));
         TopicsMachine restored = new TopicsMachine(() -> new SlotMap(2));
         machine.snapshot(bytes -> restored.restore(machine.writtenVersion(), bytes));
         restored.publish(0);
@@ -66,6 +67,7 @@ class TopicsMachineTest {
         assertThat(apply(new MarkArrivals(new UUID(3, 4), "t", marks)).arrivalMarks()).isEmpty();
         assertThat(apply(new MarkArrivals(ID, "t", marks)).legacy()).isTrue();
         apply(new Change(ID, new Grow("t", 2)));
-        assertThat(apply(new Change(ID, new Configure("t", Map.of()))).arrivalMarks()).isEqualTo(marks);
+        assertThat(apply(new Change(ID, new Configure("t", Map.of()))).arrivalMarks())
+                .isEqualTo(marks);
     }
 }

@@ -2,12 +2,12 @@ package io.mainstay.topics.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.messaging.api.TopicRecordAccess.Entry;
+import io.mainstay.messaging.api.TopicRecordAccess.Header;
 import io.mainstay.topics.api.StoredRecords;
 import io.mainstay.topics.share.DeadRecord;
 import io.mainstay.topics.stream.DeadLetterRecords.Batch;
 import io.mainstay.topics.stream.DeadLetterRecords.Origin;
-import io.mainstay.messaging.api.TopicRecordAccess.Entry;
-import io.mainstay.messaging.api.TopicRecordAccess.Header;
 
 import org.junit.jupiter.api.Test;
 

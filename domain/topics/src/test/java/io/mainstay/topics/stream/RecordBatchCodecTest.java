@@ -23,7 +23,8 @@ class RecordBatchCodecTest {
 
         List<Long> offsets = new ArrayList<>();
         for (long next = 0; next < records.length; ) {
-            RecordBatchCodec.Decoded read = RecordBatchCodec.decode(next, batch.buffer(), List.of());
+            RecordBatchCodec.Decoded read =
+                    RecordBatchCodec.decode(next, batch.buffer(), List.of());
             assertThat(read.records()).hasSizeBetween(1, 8);
             read.records().forEach(record -> offsets.add(record.offset()));
             next = read.next();

@@ -84,18 +84,21 @@ public record BranchLeg(
     }
 
     public BranchLeg paused(long newBackoffMs, long untilMs, String reason) {
-        return new BranchLeg(target, State.PAUSED, attempts, newBackoffMs, firstAttemptMs, untilMs, reason);
+        return new BranchLeg(
+                target, State.PAUSED, attempts, newBackoffMs, firstAttemptMs, untilMs, reason);
     }
 
     public BranchLeg parked(long nowMs, String reason) {
-        return new BranchLeg(target, State.PARKED, attempts, backoffMs, firstAttemptMs, nowMs, reason);
+        return new BranchLeg(
+                target, State.PARKED, attempts, backoffMs, firstAttemptMs, nowMs, reason);
     }
 
     /// Returns this leg in a final state.
     ///
     /// @param finalState `SUCCEEDED`, `FAILED` or `SKIPPED`
     public BranchLeg ended(State finalState, long nowMs, String reason) {
-        return new BranchLeg(target, finalState, attempts, backoffMs, firstAttemptMs, nowMs, reason);
+        return new BranchLeg(
+                target, finalState, attempts, backoffMs, firstAttemptMs, nowMs, reason);
     }
 
     /// Returns this leg due immediately, with the period for automatic retries restarted.

@@ -48,15 +48,39 @@ public record GlobalTransaction(
     /// Returns a copy with the given branches.
     public GlobalTransaction withBranches(List<TransactionBranch> newBranches) {
         return new GlobalTransaction(
-                gid, number, mode, status, policy, check, note, user, newBranches, reason, auditEntries,
-                createdMs, changedMs, dueMs);
+                gid,
+                number,
+                mode,
+                status,
+                policy,
+                check,
+                note,
+                user,
+                newBranches,
+                reason,
+                auditEntries,
+                createdMs,
+                changedMs,
+                dueMs);
     }
 
     /// Returns a copy with the given policy.
     public GlobalTransaction withPolicy(TransactionPolicy newPolicy) {
         return new GlobalTransaction(
-                gid, number, mode, status, newPolicy, check, note, user, branches, reason, auditEntries,
-                createdMs, changedMs, dueMs);
+                gid,
+                number,
+                mode,
+                status,
+                newPolicy,
+                check,
+                note,
+                user,
+                branches,
+                reason,
+                auditEntries,
+                createdMs,
+                changedMs,
+                dueMs);
     }
 
     public boolean hasEnded() {
@@ -70,7 +94,9 @@ public record GlobalTransaction(
 
     /// Whether it was ended by force, without calls to its remaining branches.
     public boolean isStopped() {
-        return status == TransactionStatus.FAILED && !auditEntries.isEmpty() && auditEntries.getLast().action().equals("stop");
+        return status == TransactionStatus.FAILED
+                && !auditEntries.isEmpty()
+                && auditEntries.getLast().action().equals("stop");
     }
 
     /// Whether an operator skipped a call.
@@ -134,6 +160,10 @@ public record GlobalTransaction(
 
     /// Returns the error message of the first call without a result; empty if there is none.
     public String problem() {
-        return activeLegs().filter(BranchLeg::hadNoResult).map(BranchLeg::problem).findFirst().orElse("");
+        return activeLegs()
+                .filter(BranchLeg::hadNoResult)
+                .map(BranchLeg::problem)
+                .findFirst()
+                .orElse("");
     }
 }

@@ -103,7 +103,8 @@ public interface GlobalTransactionCoordinator {
     /// @param status `SUBMITTED` or `ABORTING`: the engine is called until it has finished in that
     ///     direction. `SUCCEEDED` or `FAILED`: it has finished
     /// @param reason why the saga is compensated
-    void reportSaga(String gid, TransactionStatus status, String reason, Consumer<TransactionOutcome> done);
+    void reportSaga(
+            String gid, TransactionStatus status, String reason, Consumer<TransactionOutcome> done);
 
     /// Reads a transaction linearizably, unlike [#find].
     void read(String gid, Consumer<TransactionOutcome> done);

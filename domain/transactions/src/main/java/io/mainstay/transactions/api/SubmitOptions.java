@@ -21,7 +21,8 @@ public record SubmitOptions(boolean hasRequestTimeout, boolean hasRetryInterval)
     /// kept; one set only by the submit counts from the submit.
     ///
     /// @param ageMs the time since the prepare
-    public TransactionPolicy merge(TransactionPolicy prepared, TransactionPolicy submitted, long ageMs) {
+    public TransactionPolicy merge(
+            TransactionPolicy prepared, TransactionPolicy submitted, long ageMs) {
         boolean addsDelay = prepared.delayMs() == 0 && submitted.delayMs() > 0;
         TransactionPolicy retry = hasRetryInterval ? submitted : prepared;
         return new TransactionPolicy(

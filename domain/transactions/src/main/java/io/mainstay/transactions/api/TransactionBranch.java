@@ -11,7 +11,12 @@ import java.util.List;
 ///     that are rolled back after it
 /// @param forward the action, confirm or commit
 /// @param backward the compensation, cancel or rollback
-public record TransactionBranch(String id, String payload, List<Integer> predecessors, BranchLeg forward, BranchLeg backward) {
+public record TransactionBranch(
+        String id,
+        String payload,
+        List<Integer> predecessors,
+        BranchLeg forward,
+        BranchLeg backward) {
 
     /// The id of the branch that represents a saga's engine; see [TransactionMode#STATE_MACHINE].
     public static final String ENGINE_ID = "-1";
@@ -32,6 +37,8 @@ public record TransactionBranch(String id, String payload, List<Integer> predece
     }
 
     public TransactionBranch withoutPayload() {
-        return payload.isEmpty() ? this : new TransactionBranch(id, "", predecessors, forward, backward);
+        return payload.isEmpty()
+                ? this
+                : new TransactionBranch(id, "", predecessors, forward, backward);
     }
 }

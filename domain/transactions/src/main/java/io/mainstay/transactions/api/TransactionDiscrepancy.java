@@ -4,4 +4,5 @@ package io.mainstay.transactions.api;
 ///
 /// @param service the name that the service gave in its report
 /// @param description a human-readable explanation
-public record TransactionDiscrepancy(String service, String gid, String branch, String description) {}
+public record TransactionDiscrepancy(
+        String service, String gid, String branch, String description) {}

@@ -33,7 +33,8 @@ public record TransactionPolicy(
             Collections.unmodifiableSortedMap(new TreeMap<>());
 
     public static final TransactionPolicy DEFAULT =
-            new TransactionPolicy(35_000, 3_000, 10_000, 300_000, 86_400_000, 0, 0, new TreeMap<>());
+            new TransactionPolicy(
+                    35_000, 3_000, 10_000, 300_000, 86_400_000, 0, 0, new TreeMap<>());
 
     public TransactionPolicy {
         headers =

@@ -1,11 +1,11 @@
 package io.mainstay.transactions.command;
 
-import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.CallResult;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
+import io.mainstay.transactions.api.SubmitOptions;
+import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionStatus;
-import io.mainstay.transactions.api.SubmitOptions;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
 
 /// A change to the global transactions of one raft group.
 public sealed interface GlobalTransactionCommand {
@@ -18,12 +18,14 @@ public sealed interface GlobalTransactionCommand {
     record Submit(TransactionDraft draft) implements GlobalTransactionCommand {}
 
     /// Like [Submit], and applies the options that the draft sets to a prepared transaction.
-    record SubmitWithOptions(TransactionDraft draft, SubmitOptions options) implements GlobalTransactionCommand {}
+    record SubmitWithOptions(TransactionDraft draft, SubmitOptions options)
+            implements GlobalTransactionCommand {}
 
     record Abort(String gid, String reason) implements GlobalTransactionCommand {}
 
     /// Ends a workflow with the result that its application reports.
-    record Finish(String gid, boolean succeeded, String result) implements GlobalTransactionCommand {}
+    record Finish(String gid, boolean succeeded, String result)
+            implements GlobalTransactionCommand {}
 
     record Register(String gid, TransactionBranch branch) implements GlobalTransactionCommand {}
 
@@ -31,10 +33,12 @@ public sealed interface GlobalTransactionCommand {
     record AddBranch(String gid, TransactionBranch branch) implements GlobalTransactionCommand {}
 
     /// Replaces the payload of a branch.
-    record UpdateBranch(String gid, String id, String payload) implements GlobalTransactionCommand {}
+    record UpdateBranch(String gid, String id, String payload)
+            implements GlobalTransactionCommand {}
 
     /// Sets the direction or the result of a saga that has an engine.
-    record ReportSaga(String gid, TransactionStatus status, String reason) implements GlobalTransactionCommand {}
+    record ReportSaga(String gid, TransactionStatus status, String reason)
+            implements GlobalTransactionCommand {}
 
     /// Records the result of a branch call that the state machine requested.
     ///

@@ -4,19 +4,19 @@ import io.mainstay.common.Check;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.CallResult.Kind;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
+import io.mainstay.transactions.api.SubmitOptions;
 import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionStatus;
-import io.mainstay.transactions.api.SubmitOptions;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Abort;
 import io.mainstay.transactions.command.GlobalTransactionCommand.AddBranch;
-import io.mainstay.transactions.command.GlobalTransactionCommand.RecordResult;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Finish;
 import io.mainstay.transactions.command.GlobalTransactionCommand.FireTimers;
-import io.mainstay.transactions.command.GlobalTransactionCommand.Purge;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Operate;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Prepare;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Purge;
+import io.mainstay.transactions.command.GlobalTransactionCommand.RecordResult;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Register;
 import io.mainstay.transactions.command.GlobalTransactionCommand.ReportSaga;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Submit;
@@ -54,8 +54,10 @@ public final class TransactionCommandCodec {
     public static int level(GlobalTransactionCommand command) {
         return switch (command) {
             case AddBranch _, UpdateBranch _, ReportSaga _, SubmitWithOptions _ -> FormatLevel.V0_3;
-            case Prepare(var draft) when draft.mode() == TransactionMode.STATE_MACHINE -> FormatLevel.V0_3;
-            case Submit(var draft) when draft.mode() == TransactionMode.STATE_MACHINE -> FormatLevel.V0_3;
+            case Prepare(var draft) when draft.mode() == TransactionMode.STATE_MACHINE ->
+                    FormatLevel.V0_3;
+            case Submit(var draft) when draft.mode() == TransactionMode.STATE_MACHINE ->
+                    FormatLevel.V0_3;
             case Finish _ -> WORKFLOW_LEVEL;
             case Prepare(var draft) when draft.mode() == TransactionMode.WORKFLOW -> WORKFLOW_LEVEL;
             case Submit(var draft) when draft.mode() == TransactionMode.WORKFLOW -> WORKFLOW_LEVEL;
@@ -140,7 +142,10 @@ public final class TransactionCommandCodec {
             case ADD_BRANCH -> new AddBranch(in.text(), in.branch());
             case UPDATE_BRANCH -> new UpdateBranch(in.text(), in.text(), in.text());
             case REPORT_SAGA ->
-                    new ReportSaga(in.text(), in.enumValue(TransactionStatus.class, TransactionStatus::number), in.text());
+                    new ReportSaga(
+                            in.text(),
+                            in.enumValue(TransactionStatus.class, TransactionStatus::number),
+                            in.text());
             case RECORD_RESULT ->
                     new RecordResult(
                             in.number(),
@@ -158,7 +163,8 @@ public final class TransactionCommandCodec {
                                     in.text(),
                                     in.text()));
             case PURGE -> new Purge((int) in.number(), in.number());
-            default -> throw new Check.InvariantViolation("Unknown transaction command type " + kind);
+            default ->
+                    throw new Check.InvariantViolation("Unknown transaction command type " + kind);
         };
     }
 }

@@ -2,9 +2,9 @@ package io.mainstay.transactions.command;
 
 import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
+import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
-import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionPolicy;
 
@@ -30,7 +30,8 @@ public final class TransactionReader extends FieldReader {
                 return value;
             }
         }
-        throw new Check.InvariantViolation("%s has no constant with number %d".formatted(type, number));
+        throw new Check.InvariantViolation(
+                "%s has no constant with number %d".formatted(type, number));
     }
 
     public TransactionMode mode() {

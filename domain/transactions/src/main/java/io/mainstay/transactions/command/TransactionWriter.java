@@ -1,9 +1,9 @@
 package io.mainstay.transactions.command;
 
 import io.mainstay.common.FieldWriter;
+import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
-import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.TransactionPolicy;
 
 import java.util.List;

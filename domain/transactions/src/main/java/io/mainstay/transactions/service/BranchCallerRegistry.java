@@ -53,7 +53,9 @@ final class BranchCallerRegistry {
         }
         BranchCaller caller = callerFor(call.target());
         if (caller == null) {
-            done.accept(CallResult.unknown("this node does not support the scheme of address " + call.target()));
+            done.accept(
+                    CallResult.unknown(
+                            "this node does not support the scheme of address " + call.target()));
         } else {
             caller.call(call, done);
         }

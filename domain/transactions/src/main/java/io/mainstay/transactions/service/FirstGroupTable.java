@@ -80,7 +80,9 @@ final class FirstGroupTable<R> {
     void submit(ByteBuffer command, boolean freesSpace, Consumer<R> done) {
         Proposer<R> current = proposer;
         if (current == null) {
-            done.accept(rejected.apply("The first data raft group is not hosted on this node, or has not started yet"));
+            done.accept(
+                    rejected.apply(
+                            "The first data raft group is not hosted on this node, or has not started yet"));
         } else {
             current.commands().submit(level, command, freesSpace, done);
         }
@@ -90,7 +92,8 @@ final class FirstGroupTable<R> {
     void read(Runnable ready, Consumer<String> failed) {
         Proposer<R> current = proposer;
         if (current == null) {
-            failed.accept("The first data raft group is not hosted on this node, or has not started yet");
+            failed.accept(
+                    "The first data raft group is not hosted on this node, or has not started yet");
         } else {
             current.group()
                     .awaitReadable(

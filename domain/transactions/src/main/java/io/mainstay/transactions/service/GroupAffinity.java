@@ -71,7 +71,9 @@ final class GroupAffinity {
     static String pickGid(SlotMap map, int preferred, String prefix, long first) {
         byte[] gid = (prefix + first).getBytes(StandardCharsets.UTF_8);
         int digitsStart = gid.length - Long.toString(first).length();
-        for (int i = 0; i < GlobalTransactionCoordinator.GID_CANDIDATES && preferred != NO_GROUP; i++) {
+        for (int i = 0;
+                i < GlobalTransactionCoordinator.GID_CANDIDATES && preferred != NO_GROUP;
+                i++) {
             if (map.groupOfSlot(SlotMap.slotOf(NO_NAMESPACE, gid)) == preferred) {
                 return new String(gid, StandardCharsets.UTF_8);
             }

@@ -72,7 +72,8 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
     @Override
     public synchronized void onLeadershipGained(int term) {
         isLeader = true;
-        Check.present(machine, "the state machine of these branch calls").forEachPendingCall(this::resume);
+        Check.present(machine, "the state machine of these branch calls")
+                .forEachPendingCall(this::resume);
     }
 
     private void resume(BranchCall call, boolean isNeeded) {

@@ -23,7 +23,8 @@ final class JobSchedule {
     private final @Nullable ExecutionTime executionTime;
     private final ZoneId zone;
 
-    private JobSchedule(@Nullable Instant once, @Nullable ExecutionTime executionTime, ZoneId zone) {
+    private JobSchedule(
+            @Nullable Instant once, @Nullable ExecutionTime executionTime, ZoneId zone) {
         this.once = once;
         this.executionTime = executionTime;
         this.zone = zone;
@@ -44,7 +45,9 @@ final class JobSchedule {
                 return new JobSchedule(OffsetDateTime.parse(text).toInstant(), null, zoneId);
             } catch (DateTimeException e) {
                 throw new IllegalArgumentException(
-                        "Invalid timestamp '%s'; use a format such as 2026-12-24T18:00:00Z".formatted(text), e);
+                        "Invalid timestamp '%s'; use a format such as 2026-12-24T18:00:00Z"
+                                .formatted(text),
+                        e);
             }
         }
         try {
@@ -70,7 +73,8 @@ final class JobSchedule {
             return ScheduledJob.NEVER;
         }
         ZonedDateTime after = Instant.ofEpochMilli(afterMs).atZone(zone);
-        return executionTime.nextExecution(after)
+        return executionTime
+                .nextExecution(after)
                 .map(time -> time.toInstant().toEpochMilli())
                 .orElse(ScheduledJob.NEVER);
     }

@@ -9,12 +9,12 @@ import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.transactions.api.TransactionBranch;
-import io.mainstay.transactions.api.TransactionDraft;
-import io.mainstay.transactions.api.ScheduledJob;
+import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.JobOutcome;
 import io.mainstay.transactions.api.JobScheduler;
-import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.ScheduledJob;
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.job.command.ScheduledJobCommand;
@@ -83,20 +83,23 @@ final class JobService implements JobScheduler {
     public void put(ScheduledJob job, Consumer<JobOutcome> done) {
         RaftGroup current = group;
         if (current == null) {
-            done.accept(new JobOutcome.Rejected(true, "Scheduled jobs are not available on this node"));
+            done.accept(
+                    new JobOutcome.Rejected(true, "Scheduled jobs are not available on this node"));
             return;
         }
         if (!NAME.matcher(job.name()).matches()) {
             done.accept(
                     new JobOutcome.Rejected(
-                            false, "Invalid job name: it must have 1 to 80 characters from A-Z, a-z, 0-9, '.', '_' and '-'"));
+                            false,
+                            "Invalid job name: it must have 1 to 80 characters from A-Z, a-z, 0-9, '.', '_' and '-'"));
             return;
         }
         if (job.payload().length() > MAX_PAYLOAD_CHARS) {
             done.accept(
                     new JobOutcome.Rejected(
                             false,
-                            "Job payload is too long: the limit is %d characters".formatted(MAX_PAYLOAD_CHARS)));
+                            "Job payload is too long: the limit is %d characters"
+                                    .formatted(MAX_PAYLOAD_CHARS)));
             return;
         }
         long next;
@@ -125,17 +128,30 @@ final class JobService implements JobScheduler {
         submit(new ScheduledJobCommand.Remove(name), true, done);
     }
 
-    private void submit(ScheduledJobCommand command, boolean freesSpace, Consumer<JobOutcome> done) {
+    private void submit(
+            ScheduledJobCommand command, boolean freesSpace, Consumer<JobOutcome> done) {
         CommandBatcher<JobOutcome> batcher = commands;
         if (batcher == null) {
-            done.accept(new JobOutcome.Rejected(true, "Scheduled jobs are not available yet; retry later"));
+            done.accept(
+                    new JobOutcome.Rejected(
+                            true, "Scheduled jobs are not available yet; retry later"));
         } else {
-            batcher.submit(ScheduledJobCommand.LEVEL, ScheduledJobCommand.encode(command), freesSpace, done);
+            batcher.submit(
+                    ScheduledJobCommand.LEVEL,
+                    ScheduledJobCommand.encode(command),
+                    freesSpace,
+                    done);
         }
     }
 
     private TransactionDraft draft(ScheduledJob job, String gid) {
-        TransactionBranch call = new TransactionBranch("01", job.payload(), List.of(), BranchLeg.to(job.target()), BranchLeg.to(""));
+        TransactionBranch call =
+                new TransactionBranch(
+                        "01",
+                        job.payload(),
+                        List.of(),
+                        BranchLeg.to(job.target()),
+                        BranchLeg.to(""));
         return new TransactionDraft(
                 gid,
                 TransactionMode.MESSAGE,

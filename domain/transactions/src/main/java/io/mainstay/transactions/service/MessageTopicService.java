@@ -3,16 +3,16 @@ package io.mainstay.transactions.service;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.transactions.api.TransactionBranch;
-import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.MessageTopic;
 import io.mainstay.transactions.api.MessageTopic.Subscriber;
-import io.mainstay.transactions.api.MessageTopics;
-import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.MessageTopicOutcome;
 import io.mainstay.transactions.api.MessageTopicOutcome.Rejected;
+import io.mainstay.transactions.api.MessageTopics;
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionLimits;
+import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionOutcome.Reason;
 import io.mainstay.transactions.topic.command.MessageTopicCommand;
@@ -69,7 +69,8 @@ final class MessageTopicService implements MessageTopics {
         } else {
             table.submit(
                     MessageTopicCommand.encode(
-                            new MessageTopicCommand.Subscribe(topic, new Subscriber(address, remark))),
+                            new MessageTopicCommand.Subscribe(
+                                    topic, new Subscriber(address, remark))),
                     false,
                     done);
         }
@@ -87,13 +88,18 @@ final class MessageTopicService implements MessageTopics {
                             .formatted(TransactionLimits.MAX_TARGET_LENGTH));
         }
         return remark.length() > MAX_REMARK_LENGTH
-                ? Optional.of("Remark is too long: the limit is %d characters".formatted(MAX_REMARK_LENGTH))
+                ? Optional.of(
+                        "Remark is too long: the limit is %d characters"
+                                .formatted(MAX_REMARK_LENGTH))
                 : callers.validateTarget(address);
     }
 
     @Override
     public void unsubscribe(String topic, String address, Consumer<MessageTopicOutcome> done) {
-        table.submit(MessageTopicCommand.encode(new MessageTopicCommand.Unsubscribe(topic, address)), true, done);
+        table.submit(
+                MessageTopicCommand.encode(new MessageTopicCommand.Unsubscribe(topic, address)),
+                true,
+                done);
     }
 
     @Override
@@ -116,7 +122,10 @@ final class MessageTopicService implements MessageTopics {
 
     /// Replaces each topic in the draft with its subscribers' addresses, or rejects the draft if
     /// that fails.
-    void resolve(TransactionDraft draft, Consumer<TransactionDraft> onResolved, Consumer<TransactionOutcome> onRejected) {
+    void resolve(
+            TransactionDraft draft,
+            Consumer<TransactionDraft> onResolved,
+            Consumer<TransactionOutcome> onRejected) {
         table.read(
                 () -> {
                     TransactionDraft expanded;
@@ -130,7 +139,9 @@ final class MessageTopicService implements MessageTopics {
                     }
                     onResolved.accept(expanded);
                 },
-                reason -> onRejected.accept(new TransactionOutcome.Rejected(Reason.UNAVAILABLE, reason)));
+                reason ->
+                        onRejected.accept(
+                                new TransactionOutcome.Rejected(Reason.UNAVAILABLE, reason)));
     }
 
     /// Expands each topic step. The subscribers are called in parallel, and later steps wait for
@@ -147,7 +158,9 @@ final class MessageTopicService implements MessageTopics {
                             ? subscribers(branch.forward().target(), topics)
                             : List.of(branch.forward().target());
             List<Integer> predecessors =
-                    branch.predecessors().stream().flatMap(index -> indexesByStep.get(index).stream()).toList();
+                    branch.predecessors().stream()
+                            .flatMap(index -> indexesByStep.get(index).stream())
+                            .toList();
             List<Integer> indexes = new ArrayList<>();
             for (String address : addresses) {
                 indexes.add(all.size());

@@ -10,11 +10,11 @@ import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.RowLocks;
 import io.mainstay.transactions.api.RowLocks.LockOutcome.Granted;
 import io.mainstay.transactions.api.RowLocks.LockOutcome.Unavailable;
 import io.mainstay.transactions.api.TransactionStatus;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.lock.command.RowLockCommand;
 import io.mainstay.transactions.lock.command.RowLockCommand.Acquire;
 import io.mainstay.transactions.lock.command.RowLockCommand.Release;
@@ -66,7 +66,8 @@ final class RowLockService implements RowLocks {
     private final GlobalTransactionCoordinator transactions;
     private final Supplier<SlotMap> slots;
     private final Map<Integer, RowLockMachine> machines = new ConcurrentSkipListMap<>();
-    private final Map<Integer, CommandBatcher<LockOutcome>> batchers = new ConcurrentSkipListMap<>();
+    private final Map<Integer, CommandBatcher<LockOutcome>> batchers =
+            new ConcurrentSkipListMap<>();
     private final Map<Integer, RaftGroup> groups = new ConcurrentSkipListMap<>();
 
     /// Owners that no longer needed their locks at the previous check.
@@ -191,7 +192,8 @@ final class RowLockService implements RowLocks {
     }
 
     @Override
-    public void checkLockable(String database, String gid, List<String> rows, Consumer<Boolean> done) {
+    public void checkLockable(
+            String database, String gid, List<String> rows, Consumer<Boolean> done) {
         int id = groupOf(database);
         RowLockMachine machine = machines.get(id);
         RaftGroup group = groups.get(id);
@@ -222,7 +224,10 @@ final class RowLockService implements RowLocks {
     void releaseStaleLocks() {
         List<RowLockMachine> led =
                 machines.entrySet().stream()
-                        .filter(each -> isLeaderOf(each.getKey()) && !each.getValue().all().isEmpty())
+                        .filter(
+                                each ->
+                                        isLeaderOf(each.getKey())
+                                                && !each.getValue().all().isEmpty())
                         .map(Map.Entry::getValue)
                         .toList();
         if (led.isEmpty()) {

@@ -14,7 +14,8 @@ import java.util.TreeMap;
 ///     groups
 /// @param retentionMs the maximum time that an ended transaction is retained
 /// @param maxOpenBytes the total size of open transactions above which new ones are rejected
-public record TransactionConfig(TransactionPolicy defaultPolicy, int maxRetained, long retentionMs, long maxOpenBytes) {
+public record TransactionConfig(
+        TransactionPolicy defaultPolicy, int maxRetained, long retentionMs, long maxOpenBytes) {
 
     static final String PAUSE_OUTGOING_CALLS = "transactions.pause-outgoing-calls";
 

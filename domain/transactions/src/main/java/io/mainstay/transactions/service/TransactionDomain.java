@@ -11,9 +11,9 @@ import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.platform.Threads;
-import io.mainstay.transactions.api.RowLocks;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.Stats;
+import io.mainstay.transactions.api.RowLocks;
 
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +44,8 @@ public final class TransactionDomain implements Domain {
         if (context.settings().isOn(TransactionConfig.PAUSE_OUTGOING_CALLS)) {
             transactions.pauseOutgoingCalls();
         }
-        this.locks = new RowLockService(transactions, () -> context.placement().placement().queues());
+        this.locks =
+                new RowLockService(transactions, () -> context.placement().placement().queues());
     }
 
     public static DomainFactory factory() {
@@ -108,8 +109,16 @@ public final class TransactionDomain implements Domain {
     @Override
     public void registerMetrics(MetricRegistry meters) {
         gauge(meters, "open", "Open global transactions.", Stats::open);
-        gauge(meters, "held.up", "Open transactions with a branch call that had no result.", Stats::stalled);
-        gauge(meters, "parked", "Open transactions that are parked for an operator.", Stats::parked);
+        gauge(
+                meters,
+                "held.up",
+                "Open transactions with a branch call that had no result.",
+                Stats::stalled);
+        gauge(
+                meters,
+                "parked",
+                "Open transactions that are parked for an operator.",
+                Stats::parked);
         meters.gauge(
                 Metric.of("mainstay.transactions.oldest", "Age of the oldest open transaction.")
                         .withUnit("seconds"),
@@ -124,7 +133,9 @@ public final class TransactionDomain implements Domain {
                 locks::lockedRowCount);
         for (String end : List.of("succeeded", "failed")) {
             meters.counter(
-                    Metric.of("mainstay.transactions.ended", "Ended global transactions, by final status.")
+                    Metric.of(
+                                    "mainstay.transactions.ended",
+                                    "Ended global transactions, by final status.")
                             .withLabel("end", end),
                     () ->
                             end.equals("failed")

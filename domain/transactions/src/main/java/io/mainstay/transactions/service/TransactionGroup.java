@@ -58,7 +58,9 @@ final class TransactionGroup {
             TimerTrigger due) {}
 
     TransactionGroup(BranchCallerRegistry callers) {
-        calls = new InFlightBranchCalls(callers::call, (command, done) -> submit(command, true, done));
+        calls =
+                new InFlightBranchCalls(
+                        callers::call, (command, done) -> submit(command, true, done));
         machine = new TransactionMachine(view, calls::dispatch);
         calls.attach(machine);
     }
@@ -104,7 +106,8 @@ final class TransactionGroup {
 
     /// @param ending whether the command helps to finish a transaction, so that it is accepted even
     ///     when the disk is full
-    void submit(GlobalTransactionCommand command, boolean ending, Consumer<TransactionOutcome> done) {
+    void submit(
+            GlobalTransactionCommand command, boolean ending, Consumer<TransactionOutcome> done) {
         submit(
                 TransactionCommandCodec.level(command),
                 TransactionCommandCodec.encode(command),
@@ -116,7 +119,8 @@ final class TransactionGroup {
         Proposers current = proposers;
         if (current == null) {
             done.accept(
-                    new Rejected(Reason.UNAVAILABLE, "Transactions are not available yet; retry later"));
+                    new Rejected(
+                            Reason.UNAVAILABLE, "Transactions are not available yet; retry later"));
         } else {
             (ending ? current.ending() : current.adding()).submit(level, command, ending, done);
         }
@@ -140,7 +144,8 @@ final class TransactionGroup {
         RaftGroup raftGroup = group;
         if (raftGroup == null) {
             rejected.accept(
-                    new Rejected(Reason.UNAVAILABLE, "Transactions are not available yet; retry later"));
+                    new Rejected(
+                            Reason.UNAVAILABLE, "Transactions are not available yet; retry later"));
         } else {
             raftGroup.awaitReadable(
                     ready,
@@ -173,8 +178,12 @@ final class TransactionGroup {
         RaftGroup raftGroup = group;
         if (raftGroup != null
                 && isLeader()
-                && (retainedFraction < 1 && retainedCount() > 0 || machine.oldestEndMs() < raftGroup.timeMs() - retentionMs)) {
-            int maxRetained = retainedFraction < 1 ? (int) (retainedCount() * retainedFraction) : Integer.MAX_VALUE;
+                && (retainedFraction < 1 && retainedCount() > 0
+                        || machine.oldestEndMs() < raftGroup.timeMs() - retentionMs)) {
+            int maxRetained =
+                    retainedFraction < 1
+                            ? (int) (retainedCount() * retainedFraction)
+                            : Integer.MAX_VALUE;
             submit(new Purge(maxRetained, raftGroup.timeMs() - retentionMs), true, _ -> {});
         }
     }

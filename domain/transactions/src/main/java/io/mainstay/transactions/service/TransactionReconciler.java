@@ -1,13 +1,13 @@
 package io.mainstay.transactions.service;
 
-import io.mainstay.transactions.api.TransactionBranch;
-import io.mainstay.transactions.api.TransactionDiscrepancy;
-import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.BranchLeg;
-import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.BranchOperation;
+import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.ReconciliationReport;
 import io.mainstay.transactions.api.ReconciliationReport.Row;
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.TransactionDiscrepancy;
+import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionStatus;
 
 import org.jspecify.annotations.Nullable;
@@ -54,7 +54,8 @@ final class TransactionReconciler {
                     && each.createdMs() >= fromMs
                     && each.changedMs() <= untilMs) {
                 each.branches()
-                        .forEach(branch -> checkBranch(report.service(), each, branch, rows, found));
+                        .forEach(
+                                branch -> checkBranch(report.service(), each, branch, rows, found));
             }
         }
         if (log.isComplete) {

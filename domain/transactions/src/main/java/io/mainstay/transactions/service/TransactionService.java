@@ -10,23 +10,23 @@ import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
-import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.BranchCaller;
+import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+import io.mainstay.transactions.api.ReconciliationReport;
+import io.mainstay.transactions.api.SubmitOptions;
+import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDiscrepancy;
 import io.mainstay.transactions.api.TransactionDraft;
-import io.mainstay.transactions.api.GlobalTransaction;
-import io.mainstay.transactions.api.TransactionMode;
-import io.mainstay.transactions.api.ReconciliationReport;
-import io.mainstay.transactions.api.TransactionStatus;
-import io.mainstay.transactions.api.SubmitOptions;
-import io.mainstay.transactions.api.TransactionPolicy;
 import io.mainstay.transactions.api.TransactionLimits;
+import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionOutcome.Done;
 import io.mainstay.transactions.api.TransactionOutcome.NotFound;
 import io.mainstay.transactions.api.TransactionOutcome.Reason;
 import io.mainstay.transactions.api.TransactionOutcome.Rejected;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+import io.mainstay.transactions.api.TransactionPolicy;
+import io.mainstay.transactions.api.TransactionStatus;
 import io.mainstay.transactions.command.GlobalTransactionCommand;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Abort;
 import io.mainstay.transactions.command.GlobalTransactionCommand.AddBranch;
@@ -156,12 +156,16 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
     private void purgeEnded() {
         long retained = groups.values().stream().mapToLong(TransactionGroup::retainedCount).sum();
         // Allow 10 % above the limit, so that not every ended transaction causes a purge command.
-        double retainedFraction = retained > config.maxRetained() * 1.1 ? config.maxRetained() / (double) retained : 1;
+        double retainedFraction =
+                retained > config.maxRetained() * 1.1
+                        ? config.maxRetained() / (double) retained
+                        : 1;
         groups.values().forEach(group -> group.purgeEnded(retainedFraction, config.retentionMs()));
     }
 
     private TransactionGroup groupById(int group) {
-        return Check.present(groups.get(group), "Raft group %d has no transaction state machine", group);
+        return Check.present(
+                groups.get(group), "Raft group %d has no transaction state machine", group);
     }
 
     @Override
@@ -191,7 +195,9 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
 
     @Override
     public void enableEventLoopBatching(Executor endOfIteration) {
-        groups.values().stream().findFirst().ifPresent(group -> group.enableEventLoopBatching(endOfIteration));
+        groups.values().stream()
+                .findFirst()
+                .ifPresent(group -> group.enableEventLoopBatching(endOfIteration));
     }
 
     @Override
@@ -214,12 +220,17 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
         prepare(slotGroup(draft.gid()), draft, done);
     }
 
-    private void prepare(TransactionGroup group, TransactionDraft draft, Consumer<TransactionOutcome> done) {
-        resolve(draft, expanded -> begin(group, expanded, new Prepare(expanded), false, done), done);
+    private void prepare(
+            TransactionGroup group, TransactionDraft draft, Consumer<TransactionOutcome> done) {
+        resolve(
+                draft,
+                expanded -> begin(group, expanded, new Prepare(expanded), false, done),
+                done);
     }
 
     @Override
-    public void submit(TransactionDraft draft, SubmitOptions options, Consumer<TransactionOutcome> done) {
+    public void submit(
+            TransactionDraft draft, SubmitOptions options, Consumer<TransactionOutcome> done) {
         // A saga is never prepared.
         if (draft.mode() == TransactionMode.SAGA || !options.setsAnyOf(draft.policy())) {
             submit(draft, Submit::new, done);
@@ -257,14 +268,22 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
         boolean ending = draft.mode().hasRegisteredBranches();
         resolve(
                 draft,
-                expanded -> begin(groupOf(expanded.gid()), expanded, command.apply(expanded), ending, done),
+                expanded ->
+                        begin(
+                                groupOf(expanded.gid()),
+                                expanded,
+                                command.apply(expanded),
+                                ending,
+                                done),
                 done);
     }
 
     /// Expands the topics of a new message. An existing message keeps its subscribers, even if the
     /// topic has changed since.
     private void resolve(
-            TransactionDraft draft, Consumer<TransactionDraft> onResolved, Consumer<TransactionOutcome> onRejected) {
+            TransactionDraft draft,
+            Consumer<TransactionDraft> onResolved,
+            Consumer<TransactionOutcome> onRejected) {
         if (!MessageTopicService.hasTopics(draft)) {
             onResolved.accept(draft);
             return;
@@ -317,7 +336,8 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
                     new Rejected(
                             Reason.INVALID,
                             "Workflow result is too long: %,d characters, above the limit of %,d."
-                                    .formatted(result.length(), TransactionLimits.MAX_RESULT_LENGTH)));
+                                    .formatted(
+                                            result.length(), TransactionLimits.MAX_RESULT_LENGTH)));
         } else {
             propose(gid, new Finish(gid, succeeded, result), true, done);
         }
@@ -383,7 +403,10 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
 
     @Override
     public void reportSaga(
-            String gid, TransactionStatus status, String reason, Consumer<TransactionOutcome> done) {
+            String gid,
+            TransactionStatus status,
+            String reason,
+            Consumer<TransactionOutcome> done) {
         propose(gid, new ReportSaga(gid, status, reason), true, done);
     }
 
@@ -502,16 +525,19 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
     }
 
     @Override
-    public void reconcile(ReconciliationReport report, Consumer<List<TransactionDiscrepancy>> done) {
+    public void reconcile(
+            ReconciliationReport report, Consumer<List<TransactionDiscrepancy>> done) {
         List<GlobalTransaction> all = new ArrayList<>();
         groups.values().forEach(group -> all.addAll(group.view().all()));
         // Transactions above the retention limits are purged periodically.
         boolean isComplete =
-                all.size() < config.maxRetained() * 9L / 10 && report.windowMs() < config.retentionMs() / 2;
+                all.size() < config.maxRetained() * 9L / 10
+                        && report.windowMs() < config.retentionMs() / 2;
         List<TransactionDiscrepancy> found =
                 TransactionReconciler.reconcile(
                         report,
-                        new TransactionReconciler.LogView(all, this::lookUp, isComplete, platform.clock().wallMs()));
+                        new TransactionReconciler.LogView(
+                                all, this::lookUp, isComplete, platform.clock().wallMs()));
         discrepancyStore.replace(report.service(), found, () -> done.accept(found));
     }
 

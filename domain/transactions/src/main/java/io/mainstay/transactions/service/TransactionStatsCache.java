@@ -2,8 +2,8 @@ package io.mainstay.transactions.service;
 
 import io.mainstay.platform.Clock;
 import io.mainstay.transactions.api.GlobalTransaction;
-import io.mainstay.transactions.api.TransactionStatus;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.Stats;
+import io.mainstay.transactions.api.TransactionStatus;
 
 import java.util.Collection;
 import java.util.concurrent.atomic.LongAdder;
@@ -26,7 +26,8 @@ final class TransactionStatsCache {
         this.clock = clock;
         this.groups = groups;
         this.sample =
-                new Sample(clock.nanoTime() - MAX_AGE_NANOS, new Stats(0, 0, 0, 0, 0, 0, 0, 0, 0), 0);
+                new Sample(
+                        clock.nanoTime() - MAX_AGE_NANOS, new Stats(0, 0, 0, 0, 0, 0, 0, 0, 0), 0);
     }
 
     void onChange(GlobalTransaction transaction) {

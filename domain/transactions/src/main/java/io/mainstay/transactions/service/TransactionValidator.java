@@ -1,11 +1,11 @@
 package io.mainstay.transactions.service;
 
+import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
-import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.TransactionLimits;
 import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionPolicy;
-import io.mainstay.transactions.api.TransactionLimits;
 
 import java.util.HashSet;
 import java.util.List;
@@ -26,7 +26,10 @@ final class TransactionValidator {
         if (!TransactionLimits.isValidGid(draft.gid())) {
             return Optional.of(INVALID_GID_MESSAGE);
         }
-        Optional<String> policyProblem = validate(draft.policy()); if (policyProblem.isPresent()) { return policyProblem; }
+        Optional<String> policyProblem = validate(draft.policy());
+        if (policyProblem.isPresent()) {
+            return policyProblem;
+        }
         List<TransactionBranch> branches = draft.branches();
         if (branches.size() > TransactionLimits.MAX_BRANCHES) {
             return Optional.of(
@@ -44,7 +47,8 @@ final class TransactionValidator {
             }
         }
         if (draft.mode() == TransactionMode.SAGA && !isAcyclic(branches)) {
-            return Optional.of("The branch dependencies form a cycle: check the order of the steps.");
+            return Optional.of(
+                    "The branch dependencies form a cycle: check the order of the steps.");
         }
         return callers.validateTarget(draft.checkTarget());
     }
@@ -54,14 +58,14 @@ final class TransactionValidator {
                 Math.max(
                         Math.max(policy.timeoutMs(), policy.requestMs()),
                         Math.max(
-                                Math.max(policy.retryMs(), policy.maxRetryMs()),
-                                policy.delayMs()));
+                                Math.max(policy.retryMs(), policy.maxRetryMs()), policy.delayMs()));
         long min =
                 Math.min(
                         Math.min(policy.timeoutMs(), policy.delayMs()),
                         Math.min(policy.requestMs() - 1, policy.retryMs() - 1));
         return min < 0 || max > TransactionLimits.MAX_DURATION_MS || policy.retryLimit() < 0
-                ? Optional.of("Timeouts, intervals and limits must not be negative, and durations must not exceed one year.")
+                ? Optional.of(
+                        "Timeouts, intervals and limits must not be negative, and durations must not exceed one year.")
                 : Optional.empty();
     }
 

@@ -33,7 +33,8 @@ final class TransactionWaiters {
         byGid.compute(
                 gid,
                 (_, existing) -> {
-                    List<Waiter> all = existing == null ? new ArrayList<>() : new ArrayList<>(existing);
+                    List<Waiter> all =
+                            existing == null ? new ArrayList<>() : new ArrayList<>(existing);
                     all.add(waiter);
                     return all;
                 });
@@ -69,7 +70,8 @@ final class TransactionWaiters {
         long current = clock.nanoTime();
         byGid.forEach(
                 (gid, waiters) -> {
-                    if (waiters.stream().anyMatch(waiter -> waiter.deadlineNanos() - current <= 0)) {
+                    if (waiters.stream()
+                            .anyMatch(waiter -> waiter.deadlineNanos() - current <= 0)) {
                         notifyWaiters(gid, find.apply(gid));
                     }
                 });

@@ -1,7 +1,7 @@
 package io.mainstay.transactions.state;
 
-import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.TransactionPolicy;
 
 /// Schedules the retry of a call without a result. The backoff starts at the value in the
@@ -19,7 +19,12 @@ final class BranchRetryBackoff {
     /// @param isOngoing whether the branch reported that it is still working, so that the backoff
     ///     does not grow
     static BranchLeg scheduleRetry(
-            BranchLeg leg, TransactionPolicy policy, long number, boolean isOngoing, CallResult result, long nowMs) {
+            BranchLeg leg,
+            TransactionPolicy policy,
+            long number,
+            boolean isOngoing,
+            CallResult result,
+            long nowMs) {
         if (nowMs - leg.firstAttemptMs() >= policy.parkAfterMs()) {
             return leg.parked(nowMs, result.problem());
         }
@@ -29,7 +34,8 @@ final class BranchRetryBackoff {
                         : Math.min(
                                 2 * leg.backoffMs(),
                                 Math.max(policy.retryMs(), policy.maxRetryMs()));
-        return leg.paused(backoffMs, nowMs + withJitter(backoffMs, number, leg.attempts()), result.problem());
+        return leg.paused(
+                backoffMs, nowMs + withJitter(backoffMs, number, leg.attempts()), result.problem());
     }
 
     private static long withJitter(long backoffMs, long number, int attempts) {

@@ -1,8 +1,8 @@
 package io.mainstay.transactions.state;
 
-import io.mainstay.transactions.api.TransactionBranch;
-import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionStatus;
 
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.mainstay.transactions.state;
 
 import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
 import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionStatus;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
 
 /// Applies an operator's request to a transaction, or rejects it.
 final class OperatorRules {
@@ -11,7 +11,8 @@ final class OperatorRules {
     private OperatorRules() {}
 
     /// Applies the request and returns an empty string, or returns the reason for its rejection.
-    static String tryApply(TransactionTransition transition, GlobalTransaction found, OperatorRequest request) {
+    static String tryApply(
+            TransactionTransition transition, GlobalTransaction found, OperatorRequest request) {
         if (found.hasEnded()) {
             return "Transaction %s has already ended".formatted(found.gid());
         }
@@ -19,7 +20,8 @@ final class OperatorRules {
             case RETRY ->
                     transition.retryNow() > 0
                             ? ""
-                            : "Transaction %s has no call that is waiting for a retry".formatted(found.gid());
+                            : "Transaction %s has no call that is waiting for a retry"
+                                    .formatted(found.gid());
             case COMPENSATE -> compensate(transition, found, request.reason());
             case SKIP ->
                     transition.skip(request.branch(), request.reason())
@@ -33,13 +35,17 @@ final class OperatorRules {
         };
     }
 
-    private static String compensate(TransactionTransition transition, GlobalTransaction found, String reason) {
+    private static String compensate(
+            TransactionTransition transition, GlobalTransaction found, String reason) {
         boolean canRollBack =
-                found.status() == TransactionStatus.PREPARED && found.mode() != TransactionMode.WORKFLOW
-                        || found.status() == TransactionStatus.SUBMITTED && found.mode() == TransactionMode.SAGA;
+                found.status() == TransactionStatus.PREPARED
+                                && found.mode() != TransactionMode.WORKFLOW
+                        || found.status() == TransactionStatus.SUBMITTED
+                                && found.mode() == TransactionMode.SAGA;
         if (!canRollBack) {
             return found.mode() == TransactionMode.WORKFLOW
-                    ? "Transaction %s is a workflow, which only its application can roll back".formatted(found.gid())
+                    ? "Transaction %s is a workflow, which only its application can roll back"
+                            .formatted(found.gid())
                     : "Transaction %s is %s and cannot be compensated: its outcome is already decided"
                             .formatted(found.gid(), EnumLabels.of(found.status()));
         }

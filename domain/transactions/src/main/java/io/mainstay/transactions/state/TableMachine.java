@@ -80,7 +80,11 @@ public abstract class TableMachine<V, C, R> implements StateMachine<C, R> {
 
     @Override
     public void restore(int version, ByteBuffer section) {
-        Check.that(version == SNAPSHOT_VERSION, "%s snapshot has unsupported version %d", id(), version);
+        Check.that(
+                version == SNAPSHOT_VERSION,
+                "%s snapshot has unsupported version %d",
+                id(),
+                version);
         values.clear();
         FieldReader in = new FieldReader(section);
         while (in.hasMore()) {

@@ -1,7 +1,7 @@
 package io.mainstay.transactions.state;
 
-import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionStatus;
 
@@ -38,7 +38,9 @@ record TransactionDeadlines(GlobalTransaction old) {
             next = Math.min(next, timeoutStartMs(nowMs) + old.policy().timeoutMs());
         }
         long earliestMs = old.createdMs() + old.policy().delayMs();
-        return status == TransactionStatus.SUBMITTED && nowMs < earliestMs ? Math.min(next, earliestMs) : next;
+        return status == TransactionStatus.SUBMITTED && nowMs < earliestMs
+                ? Math.min(next, earliestMs)
+                : next;
     }
 
     /// Whether the timeout can still expire.
@@ -48,7 +50,9 @@ record TransactionDeadlines(GlobalTransaction old) {
             return legs.get(LegTable.CHECK).state() == BranchLeg.State.WAITING;
         }
         boolean mayTimeOut =
-                status == TransactionStatus.PREPARED || status == TransactionStatus.SUBMITTED && old.mode() == TransactionMode.SAGA;
+                status == TransactionStatus.PREPARED
+                        || status == TransactionStatus.SUBMITTED
+                                && old.mode() == TransactionMode.SAGA;
         return mayTimeOut && !hasTimedOut(nowMs);
     }
 }

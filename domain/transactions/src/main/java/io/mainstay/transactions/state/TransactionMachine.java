@@ -6,31 +6,31 @@ import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.timer.Timer;
 import io.mainstay.kernel.timer.Timers;
-import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.BranchCall;
-import io.mainstay.transactions.api.TransactionDraft;
+import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.GlobalTransaction.AuditEntry;
-import io.mainstay.transactions.api.BranchLeg;
-import io.mainstay.transactions.api.TransactionMode;
-import io.mainstay.transactions.api.TransactionStatus;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
 import io.mainstay.transactions.api.SubmitOptions;
-import io.mainstay.transactions.api.TransactionPolicy;
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionLimits;
+import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionOutcome.Conflict;
 import io.mainstay.transactions.api.TransactionOutcome.Done;
 import io.mainstay.transactions.api.TransactionOutcome.NotFound;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
+import io.mainstay.transactions.api.TransactionPolicy;
+import io.mainstay.transactions.api.TransactionStatus;
 import io.mainstay.transactions.command.GlobalTransactionCommand;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Abort;
 import io.mainstay.transactions.command.GlobalTransactionCommand.AddBranch;
-import io.mainstay.transactions.command.GlobalTransactionCommand.RecordResult;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Finish;
 import io.mainstay.transactions.command.GlobalTransactionCommand.FireTimers;
-import io.mainstay.transactions.command.GlobalTransactionCommand.Purge;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Operate;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Prepare;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Purge;
+import io.mainstay.transactions.command.GlobalTransactionCommand.RecordResult;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Register;
 import io.mainstay.transactions.command.GlobalTransactionCommand.ReportSaga;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Submit;
@@ -94,7 +94,8 @@ public final class TransactionMachine
     }
 
     @Override
-    public Applied<TransactionOutcome> apply(long offset, long timeMs, GlobalTransactionCommand command) {
+    public Applied<TransactionOutcome> apply(
+            long offset, long timeMs, GlobalTransactionCommand command) {
         return switch (command) {
             case Prepare(TransactionDraft draft) -> prepare(draft, timeMs);
             case Submit(TransactionDraft draft) -> submit(draft, timeMs);
@@ -131,7 +132,9 @@ public final class TransactionMachine
             return complete(new TransactionTransition(create(draft, ++lastNumber, nowMs), nowMs));
         }
         // An application that resumes a workflow receives its progress so far.
-        boolean isOpen = found.status() == TransactionStatus.PREPARED || found.mode() == TransactionMode.WORKFLOW;
+        boolean isOpen =
+                found.status() == TransactionStatus.PREPARED
+                        || found.mode() == TransactionMode.WORKFLOW;
         return isOpen && found.mode() == draft.mode()
                 ? Applied.of(new Done(found))
                 : conflict(found, "prepared again");
@@ -164,9 +167,11 @@ public final class TransactionMachine
             found = create(draft, ++lastNumber, nowMs);
         } else if (found.mode() != draft.mode()) {
             return conflict(found, "submitted as " + EnumLabels.of(draft.mode()));
-        } else if (found.status() == TransactionStatus.SUBMITTED || found.status() == TransactionStatus.SUCCEEDED) {
+        } else if (found.status() == TransactionStatus.SUBMITTED
+                || found.status() == TransactionStatus.SUCCEEDED) {
             return Applied.of(new Done(found));
-        } else if (found.status() != TransactionStatus.PREPARED || found.mode() == TransactionMode.WORKFLOW) {
+        } else if (found.status() != TransactionStatus.PREPARED
+                || found.mode() == TransactionMode.WORKFLOW) {
             return conflict(found, "submitted");
         }
         TransactionTransition transition = new TransactionTransition(found, nowMs);
@@ -174,7 +179,8 @@ public final class TransactionMachine
         return complete(transition);
     }
 
-    private Applied<TransactionOutcome> submit(TransactionDraft draft, SubmitOptions options, long nowMs) {
+    private Applied<TransactionOutcome> submit(
+            TransactionDraft draft, SubmitOptions options, long nowMs) {
         GlobalTransaction found = find(draft.gid());
         if (found == null
                 || found.mode() != draft.mode()
@@ -182,8 +188,10 @@ public final class TransactionMachine
                 || found.status() != TransactionStatus.PREPARED) {
             return submit(draft, nowMs);
         }
-        TransactionPolicy merged = options.merge(found.policy(), draft.policy(), nowMs - found.createdMs());
-        TransactionTransition transition = new TransactionTransition(found.withPolicy(merged), nowMs);
+        TransactionPolicy merged =
+                options.merge(found.policy(), draft.policy(), nowMs - found.createdMs());
+        TransactionTransition transition =
+                new TransactionTransition(found.withPolicy(merged), nowMs);
         transition.submit();
         return complete(transition);
     }
@@ -193,10 +201,12 @@ public final class TransactionMachine
         if (found == null) {
             return Applied.of(new NotFound());
         }
-        if (found.status() == TransactionStatus.ABORTING || found.status() == TransactionStatus.FAILED) {
+        if (found.status() == TransactionStatus.ABORTING
+                || found.status() == TransactionStatus.FAILED) {
             return Applied.of(new Done(found));
         }
-        if (found.status() != TransactionStatus.PREPARED || found.mode() == TransactionMode.WORKFLOW) {
+        if (found.status() != TransactionStatus.PREPARED
+                || found.mode() == TransactionMode.WORKFLOW) {
             return conflict(found, "aborted");
         }
         TransactionTransition transition = new TransactionTransition(found, nowMs);
@@ -224,14 +234,16 @@ public final class TransactionMachine
             BranchLeg executed = branch.forward();
             branches.add(
                     branch.withLegs(
-                            executed.ended(executed.state(), nowMs, executed.problem()), branch.backward()));
+                            executed.ended(executed.state(), nowMs, executed.problem()),
+                            branch.backward()));
             return complete(new TransactionTransition(found.withBranches(branches), nowMs));
         }
         return append(found, branch, nowMs);
     }
 
     /// Appends a branch that is rolled back before the ones that came earlier.
-    private Applied<TransactionOutcome> append(GlobalTransaction found, TransactionBranch branch, long nowMs) {
+    private Applied<TransactionOutcome> append(
+            GlobalTransaction found, TransactionBranch branch, long nowMs) {
         int index = found.branches().size();
         List<TransactionBranch> branches = new ArrayList<>(found.branches());
         branches.add(
@@ -244,7 +256,8 @@ public final class TransactionMachine
         return complete(new TransactionTransition(found.withBranches(branches), nowMs));
     }
 
-    private Applied<TransactionOutcome> addBranch(String gid, TransactionBranch branch, long nowMs) {
+    private Applied<TransactionOutcome> addBranch(
+            String gid, TransactionBranch branch, long nowMs) {
         GlobalTransaction found = find(gid);
         if (found == null) {
             return Applied.of(new NotFound());
@@ -253,7 +266,8 @@ public final class TransactionMachine
         boolean isOpen =
                 found.mode() == TransactionMode.STATE_MACHINE
                         ? found.hasEngine() && !hasEngineFinished(found)
-                        : found.mode() == TransactionMode.XA && found.status() == TransactionStatus.PREPARED;
+                        : found.mode() == TransactionMode.XA
+                                && found.status() == TransactionStatus.PREPARED;
         if (!isOpen) {
             return conflict(found, "given another branch");
         }
@@ -283,7 +297,12 @@ public final class TransactionMachine
         List<TransactionBranch> branches = new ArrayList<>(found.branches());
         branches.set(
                 branches.indexOf(old),
-                new TransactionBranch(old.id(), update.payload(), old.predecessors(), old.forward(), old.backward()));
+                new TransactionBranch(
+                        old.id(),
+                        update.payload(),
+                        old.predecessors(),
+                        old.forward(),
+                        old.backward()));
         return complete(new TransactionTransition(found.withBranches(branches), nowMs));
     }
 
@@ -325,7 +344,8 @@ public final class TransactionMachine
         if (found == null) {
             return Applied.of(new NotFound());
         }
-        TransactionStatus finalStatus = finish.succeeded() ? TransactionStatus.SUCCEEDED : TransactionStatus.FAILED;
+        TransactionStatus finalStatus =
+                finish.succeeded() ? TransactionStatus.SUCCEEDED : TransactionStatus.FAILED;
         if (found.mode() != TransactionMode.WORKFLOW) {
             return conflict(found, "ended as a workflow");
         }
@@ -354,7 +374,9 @@ public final class TransactionMachine
         List<Runnable> effects = new ArrayList<>();
         for (Timer timer : timers.due(nowMs, MAX_TIMERS_PER_COMMAND)) {
             GlobalTransaction found =
-                    Check.present(view.appliedOpen(timer.key()), "Timer fired for a transaction that is not open");
+                    Check.present(
+                            view.appliedOpen(timer.key()),
+                            "Timer fired for a transaction that is not open");
             effects.addAll(complete(new TransactionTransition(found, nowMs)).effects());
         }
         return new Applied<>(new NotFound(), effects);
@@ -421,7 +443,9 @@ public final class TransactionMachine
     public void forEachPendingCall(PendingCallVisitor visitor) {
         for (GlobalTransaction each : view.appliedOpen().sorted(BY_NUMBER).toList()) {
             TransactionTransition transition = new TransactionTransition(each, 0);
-            transition.pendingCalls().forEach(call -> visitor.visit(call, transition.isNeeded(call)));
+            transition
+                    .pendingCalls()
+                    .forEach(call -> visitor.visit(call, transition.isNeeded(call)));
         }
     }
 

@@ -1,17 +1,17 @@
 package io.mainstay.transactions.state;
 
-import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.BranchCall;
+import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.BranchOperation;
 import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.CallResult.Kind;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.GlobalTransaction.AuditEntry;
-import io.mainstay.transactions.api.BranchLeg;
-import io.mainstay.transactions.api.TransactionMode;
-import io.mainstay.transactions.api.BranchOperation;
-import io.mainstay.transactions.api.TransactionStatus;
-import io.mainstay.transactions.api.TransactionPolicy;
+import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionLimits;
+import io.mainstay.transactions.api.TransactionMode;
+import io.mainstay.transactions.api.TransactionPolicy;
+import io.mainstay.transactions.api.TransactionStatus;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +64,10 @@ final class TransactionTransition {
 
     void abort(String cause) {
         // No branch of a message was called yet, so there is nothing to roll back.
-        status = old.mode() == TransactionMode.MESSAGE ? TransactionStatus.FAILED : TransactionStatus.ABORTING;
+        status =
+                old.mode() == TransactionMode.MESSAGE
+                        ? TransactionStatus.FAILED
+                        : TransactionStatus.ABORTING;
         reason = cause;
     }
 
@@ -144,7 +147,8 @@ final class TransactionTransition {
     }
 
     private BranchLeg scheduleRetry(BranchLeg leg, boolean isOngoing, CallResult result) {
-        return BranchRetryBackoff.scheduleRetry(leg, old.policy(), old.number(), isOngoing, result, nowMs);
+        return BranchRetryBackoff.scheduleRetry(
+                leg, old.policy(), old.number(), isOngoing, result, nowMs);
     }
 
     /// Makes all calls that are waiting for a retry due immediately, and returns their number.
@@ -163,7 +167,10 @@ final class TransactionTransition {
     /// a retry.
     boolean skip(String id, String cause) {
         for (int i = 0; i < old.branches().size(); i++) {
-            int number = status == TransactionStatus.ABORTING ? LegTable.backward(i) : LegTable.forward(i);
+            int number =
+                    status == TransactionStatus.ABORTING
+                            ? LegTable.backward(i)
+                            : LegTable.forward(i);
             BranchLeg leg = legs.get(number);
             if (old.branches().get(i).id().equals(id)
                     && LegTable.isActiveIn(status, number)
@@ -241,7 +248,8 @@ final class TransactionTransition {
             if (!legs.get(LegTable.forward(i)).isDone()) {
                 allDone = false;
                 if (!isDelayed
-                        && (inFlight < MAX_CALLS_IN_FLIGHT || legs.get(LegTable.forward(i)).attempts() > 0)
+                        && (inFlight < MAX_CALLS_IN_FLIGHT
+                                || legs.get(LegTable.forward(i)).attempts() > 0)
                         && legs.get(LegTable.forward(i)).isDue(nowMs)
                         && mayComplete(i)
                         && !hasSagaTimedOut()) {
@@ -402,7 +410,8 @@ final class TransactionTransition {
             TransactionBranch branch =
                     old.branches()
                             .get(i)
-                            .withLegs(legs.get(LegTable.forward(i)), legs.get(LegTable.backward(i)));
+                            .withLegs(
+                                    legs.get(LegTable.forward(i)), legs.get(LegTable.backward(i)));
             branches.add(status.isFinal() ? branch.withoutPayload() : branch);
         }
         return new GlobalTransaction(

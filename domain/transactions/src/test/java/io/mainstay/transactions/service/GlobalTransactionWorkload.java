@@ -6,20 +6,20 @@ import io.mainstay.common.Check;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.SimHost;
-import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.SimWorkload;
-import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchCaller;
-import io.mainstay.transactions.api.CallResult;
-import io.mainstay.transactions.api.TransactionDraft;
-import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.BranchLeg;
-import io.mainstay.transactions.api.TransactionMode;
-import io.mainstay.transactions.api.TransactionStatus;
-import io.mainstay.transactions.api.TransactionPolicy;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
+import io.mainstay.transactions.api.CallResult;
+import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.TransactionDraft;
+import io.mainstay.transactions.api.TransactionMode;
+import io.mainstay.transactions.api.TransactionPolicy;
+import io.mainstay.transactions.api.TransactionStatus;
 import io.mainstay.transactions.command.GlobalTransactionCommand;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Abort;
 import io.mainstay.transactions.command.GlobalTransactionCommand.AddBranch;
@@ -65,7 +65,10 @@ final class GlobalTransactionWorkload implements SimWorkload {
     private final Map<Integer, Integer> commands = new TreeMap<>();
 
     GlobalTransactionWorkload() {
-        this(new SimulatedBranches(true), callerWrapper -> callerWrapper, groupWrapper -> groupWrapper);
+        this(
+                new SimulatedBranches(true),
+                callerWrapper -> callerWrapper,
+                groupWrapper -> groupWrapper);
     }
 
     /// @param callerWrapper plants a bug between the nodes and the services
@@ -82,7 +85,8 @@ final class GlobalTransactionWorkload implements SimWorkload {
     @Override
     public List<StateMachine<?, ?>> machines(SimHost host, int group) {
         BranchCallerRegistry callers = new BranchCallerRegistry();
-        callers.register("sim", callerWrapper.apply(withWorkflows(host, group, branches.callerFor(host))));
+        callers.register(
+                "sim", callerWrapper.apply(withWorkflows(host, group, branches.callerFor(host))));
         TransactionGroup created = new TransactionGroup(callers);
         created.view().onChange(branches::onApplied);
         byHost.computeIfAbsent(host, _ -> new TreeMap<>()).put(group, created);
@@ -124,7 +128,8 @@ final class GlobalTransactionWorkload implements SimWorkload {
         byHost.getOrDefault(host, Map.of())
                 .forEach(
                         (group, transactionGroup) -> {
-                            transactionGroup.start(groupWrapper.apply(host.group(group)), host.platform().clock());
+                            transactionGroup.start(
+                                    groupWrapper.apply(host.group(group)), host.platform().clock());
                             transactionGroup.resumeCalls();
                             host.every(TICK_NANOS, transactionGroup::tick);
                         });
@@ -147,21 +152,31 @@ final class GlobalTransactionWorkload implements SimWorkload {
     }
 
     private static GlobalTransactionCommand change(String gid, RandomGenerator random) {
-        TransactionMode mode = TransactionMode.values()[Math.floorMod(gid.hashCode(), TransactionMode.values().length)];
+        TransactionMode mode =
+                TransactionMode.values()[
+                        Math.floorMod(gid.hashCode(), TransactionMode.values().length)];
         int kind = random.nextInt(20);
         if (kind == 0) {
             OperatorAction[] actions = {OperatorAction.RETRY, OperatorAction.COMPENSATE};
             return new Operate(
-                    gid, new OperatorRequest(actions[random.nextInt(actions.length)], "", "me", "because"));
+                    gid,
+                    new OperatorRequest(
+                            actions[random.nextInt(actions.length)], "", "me", "because"));
         }
         if (kind < 3) {
             return new Abort(gid, "changed my mind");
         }
         if (mode == TransactionMode.STATE_MACHINE && kind >= 16) {
-            TransactionStatus[] reports = {TransactionStatus.SUBMITTED, TransactionStatus.ABORTING, TransactionStatus.SUCCEEDED, TransactionStatus.FAILED};
+            TransactionStatus[] reports = {
+                TransactionStatus.SUBMITTED,
+                TransactionStatus.ABORTING,
+                TransactionStatus.SUCCEEDED,
+                TransactionStatus.FAILED
+            };
             return new ReportSaga(gid, reports[kind - 16], "reported");
         }
-        if ((mode == TransactionMode.STATE_MACHINE && kind < 10) || (mode == TransactionMode.XA && kind < 8)) {
+        if ((mode == TransactionMode.STATE_MACHINE && kind < 10)
+                || (mode == TransactionMode.XA && kind < 8)) {
             TransactionBranch any = branch(random.nextInt(4), List.of());
             return kind == 3 ? new UpdateBranch(gid, any.id(), "[]") : new AddBranch(gid, any);
         }
@@ -186,7 +201,9 @@ final class GlobalTransactionWorkload implements SimWorkload {
                         i -> all.add(branch(i, concurrent || i == 0 ? List.of() : List.of(i - 1))));
         if (mode == TransactionMode.STATE_MACHINE) {
             BranchLeg engine = BranchLeg.to("sim://engine");
-            all.add(new TransactionBranch(TransactionBranch.ENGINE_ID, "", List.of(), engine, engine));
+            all.add(
+                    new TransactionBranch(
+                            TransactionBranch.ENGINE_ID, "", List.of(), engine, engine));
         }
         boolean hasCheck = mode == TransactionMode.MESSAGE || mode == TransactionMode.WORKFLOW;
         return new TransactionDraft(gid, mode, POLICY, hasCheck ? "sim://ask" : "", "", "", all);
@@ -194,12 +211,17 @@ final class GlobalTransactionWorkload implements SimWorkload {
 
     /// Turns a branch into an executed workflow step.
     private static TransactionBranch executedStep(TransactionBranch branch) {
-        return branch.withLegs(BranchLeg.to("").ended(BranchLeg.State.SUCCEEDED, 0, ""), BranchLeg.to(""));
+        return branch.withLegs(
+                BranchLeg.to("").ended(BranchLeg.State.SUCCEEDED, 0, ""), BranchLeg.to(""));
     }
 
     private static TransactionBranch branch(int number, List<Integer> predecessors) {
         return new TransactionBranch(
-                "0" + (number + 1), "{}", predecessors, BranchLeg.to("sim://do"), BranchLeg.to("sim://undo"));
+                "0" + (number + 1),
+                "{}",
+                predecessors,
+                BranchLeg.to("sim://do"),
+                BranchLeg.to("sim://undo"));
     }
 
     @Override
@@ -223,7 +245,12 @@ final class GlobalTransactionWorkload implements SimWorkload {
                 (host, groups) -> {
                     if (host.isAlive()) {
                         groups.values()
-                                .forEach(transactionGroup -> transactionGroup.view().all().forEach(branches::requireAtomic));
+                                .forEach(
+                                        transactionGroup ->
+                                                transactionGroup
+                                                        .view()
+                                                        .all()
+                                                        .forEach(branches::requireAtomic));
                     }
                 });
         return true;

@@ -2,9 +2,9 @@ package io.mainstay.transactions.service;
 
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.SimHost;
+import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.transactions.api.ScheduledJob;
 import io.mainstay.transactions.job.command.ScheduledJobCommand;
 import io.mainstay.transactions.job.state.ScheduledJobMachine;
@@ -63,7 +63,8 @@ class JobSimulationTest {
                                                 0,
                                                 ""));
                     };
-            return new Command(MachineId.JOBS, ScheduledJobCommand.LEVEL, ScheduledJobCommand.encode(command));
+            return new Command(
+                    MachineId.JOBS, ScheduledJobCommand.LEVEL, ScheduledJobCommand.encode(command));
         }
     }
 }

@@ -3,11 +3,11 @@ package io.mainstay.transactions.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.transactions.api.TransactionBranch;
-import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.MessageTopic;
 import io.mainstay.transactions.api.MessageTopic.Subscriber;
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionPolicy;
 
@@ -28,11 +28,19 @@ class MessageTopicServiceTest {
                     new MessageTopic("empty", 3, List.of()));
 
     private static TransactionBranch step(String id, String target, Integer... after) {
-        return new TransactionBranch(id, "{}", List.of(after), BranchLeg.to(target), BranchLeg.to(""));
+        return new TransactionBranch(
+                id, "{}", List.of(after), BranchLeg.to(target), BranchLeg.to(""));
     }
 
     private static TransactionDraft message(TransactionBranch... steps) {
-        return new TransactionDraft("gid", TransactionMode.MESSAGE, TransactionPolicy.DEFAULT, "", "", "", List.of(steps));
+        return new TransactionDraft(
+                "gid",
+                TransactionMode.MESSAGE,
+                TransactionPolicy.DEFAULT,
+                "",
+                "",
+                "",
+                List.of(steps));
     }
 
     @Test
@@ -65,7 +73,12 @@ class MessageTopicServiceTest {
                                         new Subscriber("http://b/paid", ""))));
         for (TransactionBranch sent :
                 List.of(
-                        new TransactionBranch("1", "7 ä", List.of(), BranchLeg.to("topic://paid"), BranchLeg.to("")),
+                        new TransactionBranch(
+                                "1",
+                                "7 ä",
+                                List.of(),
+                                BranchLeg.to("topic://paid"),
+                                BranchLeg.to("")),
                         new TransactionBranch(
                                 "1",
                                 "NyDDpA==",
@@ -77,7 +90,12 @@ class MessageTopicServiceTest {
                     .containsExactly("NyDDpA==", "7 ä");
         }
         TransactionBranch binary =
-                new TransactionBranch("1", "yAE=", List.of(), BranchLeg.to("topic+bytes://paid"), BranchLeg.to(""));
+                new TransactionBranch(
+                        "1",
+                        "yAE=",
+                        List.of(),
+                        BranchLeg.to("topic+bytes://paid"),
+                        BranchLeg.to(""));
         assertThatThrownBy(() -> MessageTopicService.withSubscribers(message(binary), both))
                 .hasMessageContaining("http://b/paid does not accept binary payloads");
     }

@@ -3,14 +3,14 @@ package io.mainstay.transactions.service;
 import static io.mainstay.kernel.group.SimHost.require;
 
 import io.mainstay.kernel.group.SimHost;
-import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchCaller;
+import io.mainstay.transactions.api.BranchOperation;
 import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.CallResult.Kind;
 import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionMode;
-import io.mainstay.transactions.api.BranchOperation;
 import io.mainstay.transactions.api.TransactionStatus;
 
 import java.util.HashMap;
@@ -141,8 +141,10 @@ final class SimulatedBranches {
         boolean isAllowed =
                 call.op() == BranchOperation.CHECK
                         || call.branch().equals(TransactionBranch.ENGINE_ID)
-                        || decided == TransactionStatus.SUBMITTED && call.op() == call.mode().forward()
-                        || decided == TransactionStatus.ABORTING && call.op() == call.mode().backward()
+                        || decided == TransactionStatus.SUBMITTED
+                                && call.op() == call.mode().forward()
+                        || decided == TransactionStatus.ABORTING
+                                && call.op() == call.mode().backward()
                         // A deposed leader may still be executing an earlier decision.
                         || call.mode() == TransactionMode.SAGA && decided != null;
         require(isAllowed, "%s of %s was called, decided is %s", call.op(), call.gid(), decided);
@@ -156,21 +158,27 @@ final class SimulatedBranches {
         if (status == TransactionStatus.PREPARED || before == status || mayChangeDirection(now)) {
             return;
         }
-        if (before == null || before == TransactionStatus.SUBMITTED && now.mode() == TransactionMode.SAGA) {
-            boolean messageDropped = status == TransactionStatus.FAILED && now.mode() == TransactionMode.MESSAGE;
+        if (before == null
+                || before == TransactionStatus.SUBMITTED && now.mode() == TransactionMode.SAGA) {
+            boolean messageDropped =
+                    status == TransactionStatus.FAILED && now.mode() == TransactionMode.MESSAGE;
             decisions.put(
                     now.gid(),
                     messageDropped || status == TransactionStatus.FAILED
                             ? TransactionStatus.ABORTING
-                            : status == TransactionStatus.SUCCEEDED ? TransactionStatus.SUBMITTED : status);
+                            : status == TransactionStatus.SUCCEEDED
+                                    ? TransactionStatus.SUBMITTED
+                                    : status);
             return;
         }
         boolean same =
                 before == TransactionStatus.SUBMITTED
-                        ? status == TransactionStatus.SUBMITTED || status == TransactionStatus.SUCCEEDED
+                        ? status == TransactionStatus.SUBMITTED
+                                || status == TransactionStatus.SUCCEEDED
                         : status == TransactionStatus.ABORTING
                                 || status == TransactionStatus.FAILED
-                                || now.mode() == TransactionMode.SAGA && status == TransactionStatus.SUBMITTED;
+                                || now.mode() == TransactionMode.SAGA
+                                        && status == TransactionStatus.SUBMITTED;
         require(same, "%s was %s and is %s", now.gid(), before, status);
     }
 
@@ -179,7 +187,10 @@ final class SimulatedBranches {
             return false;
         }
         TransactionBranch engine = saga.branches().getFirst();
-        return !(saga.status() == TransactionStatus.SUBMITTED ? engine.forward() : engine.backward()).isDone();
+        return !(saga.status() == TransactionStatus.SUBMITTED
+                        ? engine.forward()
+                        : engine.backward())
+                .isDone();
     }
 
     /// Checks that either all branches took effect or none did.
@@ -195,7 +206,8 @@ final class SimulatedBranches {
                         branch -> {
                             Rows row = branchRows.getOrDefault(branch.id(), new Rows());
                             require(
-                                    row.effect == expected || branch.id().equals(TransactionBranch.ENGINE_ID),
+                                    row.effect == expected
+                                            || branch.id().equals(TransactionBranch.ENGINE_ID),
                                     "branch %s of %s, which %s, has %d effects",
                                     branch.id(),
                                     ended.gid(),

@@ -2,11 +2,11 @@ package io.mainstay.transactions.service;
 
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.SimHost;
+import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.SimWorkload;
-import io.mainstay.transactions.api.TransactionDiscrepancy;
 import io.mainstay.transactions.api.MessageTopic.Subscriber;
+import io.mainstay.transactions.api.TransactionDiscrepancy;
 import io.mainstay.transactions.finding.command.DiscrepancyCommand;
 import io.mainstay.transactions.finding.state.DiscrepancyMachine;
 import io.mainstay.transactions.topic.command.MessageTopicCommand;
@@ -72,7 +72,9 @@ class TableSimulationTest {
 
         private static Command topic(MessageTopicCommand command) {
             return new Command(
-                    MachineId.MESSAGE_TOPICS, MessageTopicCommand.LEVEL, MessageTopicCommand.encode(command));
+                    MachineId.MESSAGE_TOPICS,
+                    MessageTopicCommand.LEVEL,
+                    MessageTopicCommand.encode(command));
         }
     }
 }

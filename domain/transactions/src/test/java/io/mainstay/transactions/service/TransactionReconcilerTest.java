@@ -2,15 +2,15 @@ package io.mainstay.transactions.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.transactions.api.TransactionBranch;
-import io.mainstay.transactions.api.TransactionDiscrepancy;
-import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.BranchLeg;
-import io.mainstay.transactions.api.TransactionMode;
+import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.ReconciliationReport;
 import io.mainstay.transactions.api.ReconciliationReport.Row;
-import io.mainstay.transactions.api.TransactionStatus;
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.TransactionDiscrepancy;
+import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionPolicy;
+import io.mainstay.transactions.api.TransactionStatus;
 
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +26,12 @@ class TransactionReconcilerTest {
     }
 
     private static GlobalTransaction ended(
-            String gid, TransactionMode mode, TransactionStatus status, BranchLeg forth, BranchLeg back, long endedMs) {
+            String gid,
+            TransactionMode mode,
+            TransactionStatus status,
+            BranchLeg forth,
+            BranchLeg back,
+            long endedMs) {
         return new GlobalTransaction(
                 gid,
                 1,
@@ -44,7 +49,8 @@ class TransactionReconcilerTest {
                 Long.MAX_VALUE);
     }
 
-    private static List<String> discrepancies(GlobalTransaction log, boolean complete, Row... rows) {
+    private static List<String> discrepancies(
+            GlobalTransaction log, boolean complete, Row... rows) {
         return TransactionReconciler.reconcile(
                         new ReconciliationReport("lb://stock", HOUR, 0, List.of(rows)),
                         new TransactionReconciler.LogView(

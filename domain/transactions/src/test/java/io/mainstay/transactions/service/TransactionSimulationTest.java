@@ -40,13 +40,19 @@ class TransactionSimulationTest {
     }
 
     private static String firstFailure(
-            boolean barrier, UnaryOperator<BranchCaller> callerWrapper, UnaryOperator<RaftGroup> groupWrapper) {
+            boolean barrier,
+            UnaryOperator<BranchCaller> callerWrapper,
+            UnaryOperator<RaftGroup> groupWrapper) {
         return String.valueOf(
                 SimulationRunner.firstFailure(
                         SEEDS_FOR_A_BUG,
                         3,
                         TransactionSimulationTest::faults,
-                        () -> new GlobalTransactionWorkload(new SimulatedBranches(barrier), callerWrapper, groupWrapper)));
+                        () ->
+                                new GlobalTransactionWorkload(
+                                        new SimulatedBranches(barrier),
+                                        callerWrapper,
+                                        groupWrapper)));
     }
 
     private static UnaryOperator<BranchCaller> mapResults(
@@ -67,7 +73,12 @@ class TransactionSimulationTest {
 
     @Test
     void missingBarrierIsDetected() {
-        assertThat(firstFailure(false, callerWrapper -> callerWrapper, groupWrapper -> groupWrapper)).contains("effects");
+        assertThat(
+                        firstFailure(
+                                false,
+                                callerWrapper -> callerWrapper,
+                                groupWrapper -> groupWrapper))
+                .contains("effects");
     }
 
     @Test
@@ -78,7 +89,8 @@ class TransactionSimulationTest {
                                 result.kind() == Kind.UNKNOWN
                                         ? Optional.empty()
                                         : Optional.of(result));
-        assertThat(firstFailure(true, dropsUnknown, groupWrapper -> groupWrapper)).contains("did not converge");
+        assertThat(firstFailure(true, dropsUnknown, groupWrapper -> groupWrapper))
+                .contains("did not converge");
     }
 
     @Test
@@ -90,7 +102,8 @@ class TransactionSimulationTest {
                                         result.kind() == Kind.UNKNOWN
                                                 ? CallResult.SUCCESS
                                                 : result));
-        assertThat(firstFailure(true, assumesSuccess, groupWrapper -> groupWrapper)).contains("effects");
+        assertThat(firstFailure(true, assumesSuccess, groupWrapper -> groupWrapper))
+                .contains("effects");
     }
 
     /// Plants a leader that does not resume the pending calls of its predecessor.
@@ -103,7 +116,8 @@ class TransactionSimulationTest {
                                         RaftGroup.class.getClassLoader(),
                                         new Class<?>[] {RaftGroup.class},
                                         (_, method, args) -> {
-                                            if (args != null && args[0] instanceof InFlightBranchCalls) {
+                                            if (args != null
+                                                    && args[0] instanceof InFlightBranchCalls) {
                                                 return null;
                                             }
                                             try {
@@ -112,6 +126,7 @@ class TransactionSimulationTest {
                                                 throw e.getCause();
                                             }
                                         });
-        assertThat(firstFailure(true, callerWrapper -> callerWrapper, skipsResume)).contains("did not converge");
+        assertThat(firstFailure(true, callerWrapper -> callerWrapper, skipsResume))
+                .contains("did not converge");
     }
 }

@@ -2,11 +2,11 @@ package io.mainstay.transactions.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.TransactionMode;
-import io.mainstay.transactions.api.TransactionStatus;
 import io.mainstay.transactions.api.TransactionPolicy;
+import io.mainstay.transactions.api.TransactionStatus;
 
 import org.junit.jupiter.api.Test;
 

@@ -3,29 +3,29 @@ package io.mainstay.transactions.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.group.StateMachine.Applied;
-import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.BranchCall;
-import io.mainstay.transactions.api.CallResult;
-import io.mainstay.transactions.api.TransactionDraft;
-import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.BranchLeg;
-import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.BranchOperation;
-import io.mainstay.transactions.api.TransactionStatus;
-import io.mainstay.transactions.api.TransactionPolicy;
+import io.mainstay.transactions.api.CallResult;
+import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionKind;
+import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionOutcome.Conflict;
 import io.mainstay.transactions.api.TransactionOutcome.Done;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
+import io.mainstay.transactions.api.TransactionPolicy;
+import io.mainstay.transactions.api.TransactionStatus;
 import io.mainstay.transactions.command.GlobalTransactionCommand;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Abort;
 import io.mainstay.transactions.command.GlobalTransactionCommand.AddBranch;
-import io.mainstay.transactions.command.GlobalTransactionCommand.RecordResult;
 import io.mainstay.transactions.command.GlobalTransactionCommand.FireTimers;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Operate;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Prepare;
+import io.mainstay.transactions.command.GlobalTransactionCommand.RecordResult;
 import io.mainstay.transactions.command.GlobalTransactionCommand.ReportSaga;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Submit;
 import io.mainstay.transactions.command.GlobalTransactionCommand.UpdateBranch;
@@ -90,11 +90,16 @@ class SeataRulesTest {
     }
 
     private static TransactionDraft draft(TransactionMode mode, TransactionBranch... branches) {
-        return new TransactionDraft("g", mode, POLICY, TransactionKind.SEATA, "", "", List.of(branches));
+        return new TransactionDraft(
+                "g", mode, POLICY, TransactionKind.SEATA, "", "", List.of(branches));
     }
 
     private void beginSaga() {
-        apply(new Prepare(draft(TransactionMode.STATE_MACHINE, branch(TransactionBranch.ENGINE_ID, "SAGA"))));
+        apply(
+                new Prepare(
+                        draft(
+                                TransactionMode.STATE_MACHINE,
+                                branch(TransactionBranch.ENGINE_ID, "SAGA"))));
     }
 
     @Test
@@ -134,7 +139,8 @@ class SeataRulesTest {
             called.add(respond(CallResult.SUCCESS).branch());
         }
         assertThat(called).isEqualTo(commits ? ids : ids.reversed());
-        assertThat(transaction().status()).isEqualTo(commits ? TransactionStatus.SUCCEEDED : TransactionStatus.FAILED);
+        assertThat(transaction().status())
+                .isEqualTo(commits ? TransactionStatus.SUCCEEDED : TransactionStatus.FAILED);
     }
 
     @Test
@@ -156,7 +162,8 @@ class SeataRulesTest {
         apply(new ReportSaga("g", TransactionStatus.SUCCEEDED, ""));
         assertThat(transaction().status()).isEqualTo(TransactionStatus.SUCCEEDED);
         assertThat(calls).isEmpty();
-        assertThat(apply(new ReportSaga("g", TransactionStatus.FAILED, "x"))).isInstanceOf(Conflict.class);
+        assertThat(apply(new ReportSaga("g", TransactionStatus.FAILED, "x")))
+                .isInstanceOf(Conflict.class);
     }
 
     @Test
@@ -181,11 +188,14 @@ class SeataRulesTest {
         apply(new ReportSaga("g", TransactionStatus.SUBMITTED, ""));
         assertThat(respond(FAILED).branch()).isEqualTo(TransactionBranch.ENGINE_ID);
         apply(new AddBranch("g", branch("2", "AT")));
-        assertThat(calls).extracting(BranchCall::branch).containsExactly(TransactionBranch.ENGINE_ID);
+        assertThat(calls)
+                .extracting(BranchCall::branch)
+                .containsExactly(TransactionBranch.ENGINE_ID);
 
         apply(new ReportSaga("g", TransactionStatus.FAILED, "x"));
         respond(FAILED);
-        assertThat(apply(new ReportSaga("g", TransactionStatus.SUBMITTED, ""))).isInstanceOf(Conflict.class);
+        assertThat(apply(new ReportSaga("g", TransactionStatus.SUBMITTED, "")))
+                .isInstanceOf(Conflict.class);
         assertThat(List.of(respond(CallResult.SUCCESS), respond(CallResult.SUCCESS)))
                 .extracting(call -> call.branch() + " " + call.op())
                 .containsExactly("2 ROLLBACK", "1 ROLLBACK");

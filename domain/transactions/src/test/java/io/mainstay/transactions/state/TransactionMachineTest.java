@@ -3,32 +3,32 @@ package io.mainstay.transactions.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.group.StateMachine.Applied;
-import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.BranchCall;
+import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.BranchOperation;
 import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.CallResult.Kind;
-import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.GlobalTransaction;
-import io.mainstay.transactions.api.BranchLeg;
-import io.mainstay.transactions.api.TransactionMode;
-import io.mainstay.transactions.api.BranchOperation;
-import io.mainstay.transactions.api.TransactionStatus;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
 import io.mainstay.transactions.api.SubmitOptions;
-import io.mainstay.transactions.api.TransactionPolicy;
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.TransactionDraft;
+import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionOutcome.Conflict;
 import io.mainstay.transactions.api.TransactionOutcome.Done;
 import io.mainstay.transactions.api.TransactionOutcome.NotFound;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
+import io.mainstay.transactions.api.TransactionPolicy;
+import io.mainstay.transactions.api.TransactionStatus;
 import io.mainstay.transactions.command.GlobalTransactionCommand;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Abort;
-import io.mainstay.transactions.command.GlobalTransactionCommand.RecordResult;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Finish;
 import io.mainstay.transactions.command.GlobalTransactionCommand.FireTimers;
-import io.mainstay.transactions.command.GlobalTransactionCommand.Purge;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Operate;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Prepare;
+import io.mainstay.transactions.command.GlobalTransactionCommand.Purge;
+import io.mainstay.transactions.command.GlobalTransactionCommand.RecordResult;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Register;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Submit;
 import io.mainstay.transactions.command.GlobalTransactionCommand.SubmitWithOptions;
@@ -89,11 +89,20 @@ class TransactionMachineTest {
     }
 
     private static TransactionBranch branch(String id, Integer... predecessors) {
-        return new TransactionBranch(id, "{}", List.of(predecessors), BranchLeg.to("http://do"), BranchLeg.to("http://undo"));
+        return new TransactionBranch(
+                id,
+                "{}",
+                List.of(predecessors),
+                BranchLeg.to("http://do"),
+                BranchLeg.to("http://undo"));
     }
 
-    private static TransactionDraft draft(TransactionMode mode, TransactionPolicy policy, TransactionBranch... branches) {
-        String check = mode == TransactionMode.MESSAGE || mode == TransactionMode.WORKFLOW ? "http://ask" : "";
+    private static TransactionDraft draft(
+            TransactionMode mode, TransactionPolicy policy, TransactionBranch... branches) {
+        String check =
+                mode == TransactionMode.MESSAGE || mode == TransactionMode.WORKFLOW
+                        ? "http://ask"
+                        : "";
         return new TransactionDraft("g", mode, policy, check, "", "", List.of(branches));
     }
 
@@ -105,7 +114,8 @@ class TransactionMachineTest {
     void aPreparedMessageGetsTheDelayOfItsSubmit() {
         apply(new Prepare(draft(TransactionMode.MESSAGE, POLICY, branch("01"))));
         advanceTime(4_000);
-        TransactionPolicy withDelay = new TransactionPolicy(1, 1, 1, 1, 1, 0, 30_000, POLICY.headers());
+        TransactionPolicy withDelay =
+                new TransactionPolicy(1, 1, 1, 1, 1, 0, 30_000, POLICY.headers());
         TransactionDraft delayed = draft(TransactionMode.MESSAGE, withDelay, branch("01"));
         apply(new SubmitWithOptions(delayed, SubmitOptions.NONE));
         advanceTime(29_999);
@@ -125,10 +135,14 @@ class TransactionMachineTest {
         TransactionPolicy changed = new TransactionPolicy(1, 77, 88, 99, 1, 0, 0, POLICY.headers());
         apply(
                 new SubmitWithOptions(
-                        draft(TransactionMode.MESSAGE, changed, branch("01")), new SubmitOptions(true, true)));
+                        draft(TransactionMode.MESSAGE, changed, branch("01")),
+                        new SubmitOptions(true, true)));
         assertThat(transaction().policy())
                 .extracting(
-                        TransactionPolicy::timeoutMs, TransactionPolicy::requestMs, TransactionPolicy::retryMs, TransactionPolicy::maxRetryMs)
+                        TransactionPolicy::timeoutMs,
+                        TransactionPolicy::requestMs,
+                        TransactionPolicy::retryMs,
+                        TransactionPolicy::maxRetryMs)
                 .containsExactly(POLICY.timeoutMs(), 77L, 88L, 99L);
     }
 
@@ -205,7 +219,8 @@ class TransactionMachineTest {
 
     @Test
     void exceedingTheRetryLimitRollsBackASaga() {
-        TransactionPolicy limited = new TransactionPolicy(0, 1_000, 1_000, 8_000, 60_000, 1, 0, new TreeMap<>());
+        TransactionPolicy limited =
+                new TransactionPolicy(0, 1_000, 1_000, 8_000, 60_000, 1, 0, new TreeMap<>());
         apply(new Submit(draft(TransactionMode.SAGA, limited, branch("01"))));
         respond("01", BranchOperation.ACTION, NO_RESPONSE);
         advanceTime(2_000);
@@ -247,7 +262,8 @@ class TransactionMachineTest {
         respond("02", BranchOperation.ROLLBACK, CallResult.SUCCESS);
         respond("01", BranchOperation.ROLLBACK, CallResult.SUCCESS);
         assertThat(transaction().status()).isEqualTo(TransactionStatus.FAILED);
-        assertThat(apply(new Submit(draft(TransactionMode.XA, POLICY)))).isInstanceOf(Conflict.class);
+        assertThat(apply(new Submit(draft(TransactionMode.XA, POLICY))))
+                .isInstanceOf(Conflict.class);
         assertThat(apply(new Register("g", branch("03")))).isInstanceOf(Conflict.class);
     }
 
@@ -283,7 +299,9 @@ class TransactionMachineTest {
 
     @Test
     void messageCanBeDelayed() {
-        TransactionPolicy later = new TransactionPolicy(10_000, 1_000, 1_000, 8_000, 60_000, 0, 5_000, new TreeMap<>());
+        TransactionPolicy later =
+                new TransactionPolicy(
+                        10_000, 1_000, 1_000, 8_000, 60_000, 0, 5_000, new TreeMap<>());
         apply(new Submit(draft(TransactionMode.MESSAGE, later, branch("01"))));
         assertThat(calls).isEmpty();
         advanceTime(5_000);
@@ -291,7 +309,8 @@ class TransactionMachineTest {
     }
 
     private static TransactionBranch step(String id, BranchLeg.State state) {
-        return new TransactionBranch(id, "7 left", List.of(), BranchLeg.to("").ended(state, 0, ""), BranchLeg.to(""));
+        return new TransactionBranch(
+                id, "7 left", List.of(), BranchLeg.to("").ended(state, 0, ""), BranchLeg.to(""));
     }
 
     @Test
@@ -302,14 +321,16 @@ class TransactionMachineTest {
         assertThat(transaction().branches()).hasSize(1);
         assertThat(transaction().branches().getFirst().payload()).isEqualTo("7 left");
 
-        assertThat(apply(new Submit(draft(TransactionMode.WORKFLOW, POLICY)))).isInstanceOf(Conflict.class);
+        assertThat(apply(new Submit(draft(TransactionMode.WORKFLOW, POLICY))))
+                .isInstanceOf(Conflict.class);
         assertThat(apply(new Abort("g", ""))).isInstanceOf(Conflict.class);
         assertThat(apply(new Finish("g", true, "paid"))).isInstanceOf(Done.class);
         assertThat(transaction().status()).isEqualTo(TransactionStatus.SUCCEEDED);
         assertThat(apply(new Finish("g", true, "paid"))).isInstanceOf(Done.class);
         assertThat(apply(new Finish("g", false, ""))).isInstanceOf(Conflict.class);
         // A repeated prepare returns the workflow's result.
-        assertThat(apply(new Prepare(draft(TransactionMode.WORKFLOW, POLICY)))).isEqualTo(new Done(transaction()));
+        assertThat(apply(new Prepare(draft(TransactionMode.WORKFLOW, POLICY))))
+                .isEqualTo(new Done(transaction()));
         assertThat(transaction().reason()).isEqualTo("paid");
         assertThat(machine.nextDueMs()).isEqualTo(Long.MAX_VALUE);
     }
@@ -339,7 +360,8 @@ class TransactionMachineTest {
     @Test
     void operatorSkipsAManuallyCompletedCall() {
         apply(new Submit(saga(branch("01"), branch("02", 0))));
-        OperatorRequest skip = new OperatorRequest(OperatorAction.SKIP, "01", "ann", "paid in cash");
+        OperatorRequest skip =
+                new OperatorRequest(OperatorAction.SKIP, "01", "ann", "paid in cash");
         assertThat(apply(new Operate("g", skip))).isInstanceOf(Conflict.class);
         respond("01", BranchOperation.ACTION, NO_RESPONSE);
         assertThat(apply(new Operate("g", skip))).isInstanceOf(Done.class);

@@ -50,7 +50,8 @@ final class AmqpAckHandler {
     ///
     /// @param method see [MessageSpanFactory#startDelivery]
     /// @param autoAck whether the delivery is already settled
-    void traceDelivery(QueueView queue, Delivery delivery, String method, long tag, boolean autoAck) {
+    void traceDelivery(
+            QueueView queue, Delivery delivery, String method, long tag, boolean autoAck) {
         if (spans != null) {
             spans.onDelivered(queue, delivery, method, tag, autoAck);
         }
@@ -171,7 +172,8 @@ final class AmqpAckHandler {
             consumer.addToSettleBatch(sequence);
             affectedConsumers.add(consumer);
         } else if (source instanceof QueueView queue) {
-            getBatches.computeIfAbsent(queue.id(), id -> new GetBatch(queue, new ArrayList<>()))
+            getBatches
+                    .computeIfAbsent(queue.id(), id -> new GetBatch(queue, new ArrayList<>()))
                     .sequences
                     .add(sequence);
         }
@@ -194,7 +196,8 @@ final class AmqpAckHandler {
         try {
             settleNow(0, true, Settlement.REQUEUE);
         } catch (AmqpException e) {
-            throw new IllegalStateException("Requeueing all deliveries failed with an unknown delivery tag", e);
+            throw new IllegalStateException(
+                    "Requeueing all deliveries failed with an unknown delivery tag", e);
         }
     }
 

@@ -39,7 +39,8 @@ final class AmqpAuthorizer {
     private boolean authDisabled;
 
     /// @param loginUser the user that opened the connection
-    AmqpAuthorizer(Topology topology, Authenticator users, ClientPrincipal loginUser, String vhost) {
+    AmqpAuthorizer(
+            Topology topology, Authenticator users, ClientPrincipal loginUser, String vhost) {
         this.topology = topology;
         this.users = users;
         this.loginUser = loginUser;
@@ -81,25 +82,34 @@ final class AmqpAuthorizer {
         checkPermission(operation, "exchange", name.isEmpty() ? DEFAULT_EXCHANGE : name);
     }
 
-    private void checkPermission(Operation operation, String kind, String resource) throws AmqpException {
+    private void checkPermission(Operation operation, String kind, String resource)
+            throws AmqpException {
         TopologyView view = topology.view();
         if (!hasFullAccess(view)
-                && !(userExists() && view.isPermitted(loginUser.name(), vhost, operation, resource))) {
+                && !(userExists()
+                        && view.isPermitted(loginUser.name(), vhost, operation, resource))) {
             throw new AmqpException(
                     ReplyCode.ACCESS_REFUSED,
                     "%s access to %s '%s' in vhost '%s' refused for user '%s'"
-                            .formatted(operationName(operation), kind, resource, vhost, loginUser.name()));
+                            .formatted(
+                                    operationName(operation),
+                                    kind,
+                                    resource,
+                                    vhost,
+                                    loginUser.name()));
         }
     }
 
     /// Checks topic permissions, which apply to topic exchanges only.
-    void checkTopic(Operation operation, ExchangeView exchange, String routingKey) throws AmqpException {
+    void checkTopic(Operation operation, ExchangeView exchange, String routingKey)
+            throws AmqpException {
         if (exchange.routing() != ExchangeView.Routing.TOPIC) {
             return;
         }
         TopologyView view = topology.view();
         if (!hasFullAccess(view)
-                && !view.isTopicPermitted(loginUser.name(), vhost, exchange.name(), operation, routingKey)) {
+                && !view.isTopicPermitted(
+                        loginUser.name(), vhost, exchange.name(), operation, routingKey)) {
             throw new AmqpException(
                     ReplyCode.ACCESS_REFUSED,
                     "%s access to topic '%s' in exchange '%s' in vhost '%s' refused for user '%s'"

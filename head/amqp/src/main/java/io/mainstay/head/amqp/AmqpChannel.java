@@ -58,7 +58,8 @@ final class AmqpChannel {
         this.connection = connection;
         this.assembler =
                 new ContentAssembler(
-                        connection.shared().config().messageMaxBytes(), connection.partialMessageBudget());
+                        connection.shared().config().messageMaxBytes(),
+                        connection.partialMessageBudget());
         this.exchanges = new ExchangeMethods(this);
         this.queues = new QueueMethods(this);
         this.transactions = new TransactionMethods(this);
@@ -86,7 +87,8 @@ final class AmqpChannel {
     private boolean canExecute(AmqpCommand command) {
         return !paused
                 && !(command.waitsForPublishes() && publishHandler.pendingCount() > 0)
-                && !(command.method() instanceof AmqpMethod.BasicPublish && connection.mustBlockPublish());
+                && !(command.method() instanceof AmqpMethod.BasicPublish
+                        && connection.mustBlockPublish());
     }
 
     /// Executes queued commands until one has to wait.
@@ -140,14 +142,16 @@ final class AmqpChannel {
     private void execute(AmqpMethod method) throws AmqpException {
         switch (method) {
             case AmqpMethod.BasicPublish _ ->
-                    throw new IllegalStateException("basic.publish must be executed with its content");
+                    throw new IllegalStateException(
+                            "basic.publish must be executed with its content");
             case AmqpMethod.BasicAck(long tag, boolean multiple) -> ackHandler.ack(tag, multiple);
             case AmqpMethod.BasicNack(long tag, boolean multiple, boolean requeue) ->
                     ackHandler.nack(tag, multiple, requeue);
             case AmqpMethod.BasicReject(long tag, boolean requeue) ->
                     ackHandler.nack(tag, false, requeue);
             case AmqpMethod.BasicRecover(boolean requeue) -> ackHandler.recover(requeue, true);
-            case AmqpMethod.BasicRecoverAsync(boolean requeue) -> ackHandler.recover(requeue, false);
+            case AmqpMethod.BasicRecoverAsync(boolean requeue) ->
+                    ackHandler.recover(requeue, false);
             case AmqpMethod.BasicQos qos -> consumeHandler.qos(qos);
             case AmqpMethod.BasicConsume consume -> consumeHandler.consume(consume);
             case AmqpMethod.BasicCancel cancel -> consumeHandler.cancel(cancel);
@@ -173,7 +177,8 @@ final class AmqpChannel {
                     throw new AmqpException(ReplyCode.CHANNEL_ERROR, "second 'channel.open' seen");
             case AmqpMethod.ChannelCloseOk _ ->
                     throw new AmqpException(
-                            ReplyCode.CHANNEL_ERROR, "unexpected 'channel.close-ok': no 'channel.close' was sent");
+                            ReplyCode.CHANNEL_ERROR,
+                            "unexpected 'channel.close-ok': no 'channel.close' was sent");
             case AmqpMethod.ConnectionStartOk _,
                     AmqpMethod.ConnectionSecureOk _,
                     AmqpMethod.ConnectionTuneOk _,
@@ -289,11 +294,13 @@ final class AmqpChannel {
         pause();
         connection
                 .topology()
-                .change(change, outcome -> resumeWith(id, outcome, it -> onTopologyChanged(it, then)));
+                .change(
+                        change,
+                        outcome -> resumeWith(id, outcome, it -> onTopologyChanged(it, then)));
     }
 
-    private static void onTopologyChanged(TopologyOutcome outcome, Continuation<TopologyOutcome.Done> then)
-            throws AmqpException {
+    private static void onTopologyChanged(
+            TopologyOutcome outcome, Continuation<TopologyOutcome.Done> then) throws AmqpException {
         switch (outcome) {
             case TopologyOutcome.Done done -> then.accept(done);
             case TopologyOutcome.Rejected(TopologyOutcome.Reason reason, String message) ->
@@ -349,7 +356,11 @@ final class AmqpChannel {
         }
         closed = true;
         connection.shared().quotas().releaseChannel(connection.peer().user());
-        connection.shared().messaging().traffic().increment(TrafficCounters.Counter.CHANNELS_CLOSED);
+        connection
+                .shared()
+                .messaging()
+                .traffic()
+                .increment(TrafficCounters.Counter.CHANNELS_CLOSED);
         assembler.release();
         for (AmqpCommand command : inbox) {
             connection.onCommandDequeued(command);

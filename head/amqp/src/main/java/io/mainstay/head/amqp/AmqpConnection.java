@@ -3,9 +3,9 @@ package io.mainstay.head.amqp;
 import io.mainstay.common.Check;
 import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.AmqpFrameDecoder;
-import io.mainstay.head.amqp.wire.FrameType;
 import io.mainstay.head.amqp.wire.AmqpFrameWriter;
 import io.mainstay.head.amqp.wire.AmqpMethod;
+import io.mainstay.head.amqp.wire.FrameType;
 import io.mainstay.head.amqp.wire.MethodDecoder;
 import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.MethodWriter;
@@ -38,7 +38,9 @@ import java.util.concurrent.TimeUnit;
 /// Frames that are read together are processed in one *iteration*. At its end, publishes are
 /// submitted as one batch and confirms are sent as one batch.
 final class AmqpConnection extends ChannelInboundHandlerAdapter
-        implements TcpConnection, AmqpFrameDecoder.Listener, AmqpHeartbeatMonitor.MonitoredConnection {
+        implements TcpConnection,
+                AmqpFrameDecoder.Listener,
+                AmqpHeartbeatMonitor.MonitoredConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(AmqpConnection.class);
 
@@ -52,7 +54,8 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
 
     private final AmqpSharedState shared;
     private final boolean tls;
-    private final AmqpFrameDecoder decoder = new AmqpFrameDecoder(this, AmqpLimits.INITIAL_FRAME_MAX);
+    private final AmqpFrameDecoder decoder =
+            new AmqpFrameDecoder(this, AmqpLimits.INITIAL_FRAME_MAX);
     private final SingleWriterCounter bytesIn = new SingleWriterCounter();
     private final SingleWriterCounter bytesOut = new SingleWriterCounter();
     private Phase phase = Phase.HANDSHAKE;
@@ -148,7 +151,8 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
             } else if (phase == Phase.HANDSHAKE) {
                 throw new AmqpException(
                         ReplyCode.CHANNEL_ERROR,
-                        "frame received on channel %s before the connection is open".formatted(channel));
+                        "frame received on channel %s before the connection is open"
+                                .formatted(channel));
             }
         } catch (AmqpException error) {
             int id = type == FrameType.METHOD ? MethodDecoder.id(payload) : MethodId.BASIC_PUBLISH;
@@ -201,9 +205,11 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     public void onFrameError(AmqpException error) {
         fail(0, 0, error);
         // A close-ok can no longer be decoded. Give the client a moment to read the close.
-        transport().context()
+        transport()
+                .context()
                 .executor()
-                .schedule(this::closeSocket, AmqpLimits.FRAME_ERROR_LINGER_MS, TimeUnit.MILLISECONDS);
+                .schedule(
+                        this::closeSocket, AmqpLimits.FRAME_ERROR_LINGER_MS, TimeUnit.MILLISECONDS);
     }
 
     /// Handles a client error by closing the channel or the connection, depending on the reply
@@ -259,9 +265,13 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     /// Closes the socket after a timeout, because the client may never read the remaining output.
     private void scheduleSocketClose() {
         closeTimer =
-                transport().context()
+                transport()
+                        .context()
                         .executor()
-                        .schedule(this::closeSocket, AmqpLimits.CLOSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+                        .schedule(
+                                this::closeSocket,
+                                AmqpLimits.CLOSE_TIMEOUT_MS,
+                                TimeUnit.MILLISECONDS);
     }
 
     /// Completes a client-initiated close after all of its requests have completed.
@@ -351,7 +361,8 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     void scheduleIterationIn(long ms) {
         if (!delayedIterationScheduled) {
             delayedIterationScheduled = true;
-            transport().context()
+            transport()
+                    .context()
                     .executor()
                     .schedule(
                             () -> {
@@ -407,7 +418,9 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     void onTuned(long frameMax, int heartbeatSeconds) {
         decoder.frameMax(frameMax);
         transport().frames().frameMax(frameMax);
-        heartbeats = new AmqpHeartbeatMonitor(this, transport().context().channel().eventLoop(), heartbeatSeconds);
+        heartbeats =
+                new AmqpHeartbeatMonitor(
+                        this, transport().context().channel().eventLoop(), heartbeatSeconds);
     }
 
     // Heartbeats.
@@ -450,12 +463,15 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     /// Runs the action on the event loop after `waitMs`, once the connections closed by then have
     /// released their resources.
     void runAfterCleanup(long waitMs, Runnable action) {
-        transport().context()
+        transport()
+                .context()
                 .executor()
                 .schedule(
                         () ->
                                 shared.cleanupTracker()
-                                        .awaitCleanup(transport().context().executor(), () -> runOnEventLoop(action)),
+                                        .awaitCleanup(
+                                                transport().context().executor(),
+                                                () -> runOnEventLoop(action)),
                         waitMs,
                         TimeUnit.MILLISECONDS);
     }
@@ -466,7 +482,8 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
         try {
             transport().context().executor().execute(action);
         } catch (RejectedExecutionException e) {
-            LOG.debug("Dropped a task for AMQP connection {}: its event loop has shut down", peer());
+            LOG.debug(
+                    "Dropped a task for AMQP connection {}: its event loop has shut down", peer());
         }
     }
 

@@ -49,7 +49,8 @@ final class AmqpConsumeHandler {
         this.ackHandler = ackHandler;
         this.window =
                 new ChannelWindow(
-                        channel.connection().window(), channel.connection().shared().unackedLimit());
+                        channel.connection().window(),
+                        channel.connection().shared().unackedLimit());
     }
 
     void qos(AmqpMethod.BasicQos qos) throws AmqpException {
@@ -71,7 +72,8 @@ final class AmqpConsumeHandler {
                 consume.consumerTag().isEmpty()
                         ? GENERATED_TAG_PREFIX + Secrets.text(16)
                         : consume.consumerTag();
-        if (consumers.containsKey(tag) || (replyConsumer != null && replyConsumer.tag().equals(tag))) {
+        if (consumers.containsKey(tag)
+                || (replyConsumer != null && replyConsumer.tag().equals(tag))) {
             throw new AmqpException(
                     ReplyCode.NOT_ALLOWED, "attempt to reuse consumer tag '%s'".formatted(tag));
         }
@@ -156,7 +158,8 @@ final class AmqpConsumeHandler {
         }
         removeConsumer(consumer);
         channel.pause();
-        consumer.cancel(() -> channel.resumeWith(MethodId.BASIC_CANCEL, cancel, this::sendCancelOk));
+        consumer.cancel(
+                () -> channel.resumeWith(MethodId.BASIC_CANCEL, cancel, this::sendCancelOk));
     }
 
     private void sendCancelOk(AmqpMethod.BasicCancel cancel) {
@@ -188,17 +191,23 @@ final class AmqpConsumeHandler {
         if (channel.isClosed()
                 && !autoAck
                 && outcome instanceof GetOutcome.Fetched(Delivery late, long remaining)) {
-            channel.connection().session().settleFetched(queue, late.sequence(), Settlement.REQUEUE);
+            channel.connection()
+                    .session()
+                    .settleFetched(queue, late.sequence(), Settlement.REQUEUE);
         }
         channel.resumeWith(MethodId.BASIC_GET, outcome, it -> sendGetResponse(queue, autoAck, it));
     }
 
-    private void sendGetResponse(QueueView queue, boolean autoAck, GetOutcome outcome) throws AmqpException {
+    private void sendGetResponse(QueueView queue, boolean autoAck, GetOutcome outcome)
+            throws AmqpException {
         switch (outcome) {
             case GetOutcome.Fetched(Delivery delivery, long readyLeft) -> {
                 StoredMessage message = delivery.message();
                 delivered.add(1);
-                long tag = autoAck ? ackHandler.nextAutoAckTag() : ackHandler.addUnacked(queue, delivery.sequence());
+                long tag =
+                        autoAck
+                                ? ackHandler.nextAutoAckTag()
+                                : ackHandler.addUnacked(queue, delivery.sequence());
                 ackHandler.traceDelivery(queue, delivery, "get", tag, autoAck);
                 channel.out()
                         .basicGetOk(

@@ -140,7 +140,8 @@ final class AmqpHandshake {
 
     void onMethod(AmqpMethod method) throws AmqpException {
         switch (method) {
-            case AmqpMethod.ConnectionStartOk startOk when step == Step.START_OK -> onStartOk(startOk);
+            case AmqpMethod.ConnectionStartOk startOk when step == Step.START_OK ->
+                    onStartOk(startOk);
             case AmqpMethod.ConnectionTuneOk tuneOk when step == Step.TUNE_OK -> onTuneOk(tuneOk);
             case AmqpMethod.ConnectionOpen(String vhost) when step == Step.OPEN -> open(vhost);
             case AmqpMethod.ConnectionClose _ -> {
@@ -205,7 +206,8 @@ final class AmqpHandshake {
 
     private void onTuneOk(AmqpMethod.ConnectionTuneOk requested) throws AmqpException {
         checkNegotiated("channel_max", requested.channelMax(), 1, shared.config().channelMax());
-        checkNegotiated("frame_max", requested.frameMax(), AmqpLimits.FRAME_MIN, AmqpLimits.FRAME_MAX);
+        checkNegotiated(
+                "frame_max", requested.frameMax(), AmqpLimits.FRAME_MIN, AmqpLimits.FRAME_MAX);
         tuning = new Tuning(requested.channelMax(), requested.frameMax(), requested.heartbeat());
         connection.onTuned(tuning.frameMax(), tuning.heartbeatSeconds());
         step = Step.OPEN;
@@ -264,7 +266,8 @@ final class AmqpHandshake {
             throw new AmqpException(ReplyCode.NOT_ALLOWED, "vhost %s not found".formatted(vhost));
         }
         AmqpAuthorizer authorizer =
-                new AmqpAuthorizer(shared.messaging().topology(), shared.authenticator(), user, vhost);
+                new AmqpAuthorizer(
+                        shared.messaging().topology(), shared.authenticator(), user, vhost);
         if (!authorizer.canConnect()) {
             throw new AmqpException(
                     ReplyCode.NOT_ALLOWED,

@@ -45,12 +45,18 @@ public record AmqpHeadConfig(
 
     public AmqpHeadConfig {
         Check.that(port >= 0 && port <= 65_535, "amqp.port is %s, allowed: 0 to 65535", port);
-        Check.that(maxConnections > 0, "amqp.max-connections is %s, allowed: at least 1", maxConnections);
+        Check.that(
+                maxConnections > 0,
+                "amqp.max-connections is %s, allowed: at least 1",
+                maxConnections);
         Check.that(
                 channelMax > 0 && channelMax <= 65_535,
                 "amqp.channel-max is %s, allowed: 1 to 65535",
                 channelMax);
-        Check.that(transactionMaxBytes > 0, "amqp.transaction-max-bytes is %s, allowed: at least 1", transactionMaxBytes);
+        Check.that(
+                transactionMaxBytes > 0,
+                "amqp.transaction-max-bytes is %s, allowed: at least 1",
+                transactionMaxBytes);
         Check.that(
                 messageMaxBytes > 0 && messageMaxBytes <= MESSAGE_SIZE_CEILING_BYTES,
                 "amqp.message-max-bytes is %s, allowed: 1 to %s",

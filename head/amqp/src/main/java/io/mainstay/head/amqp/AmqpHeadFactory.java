@@ -2,10 +2,10 @@ package io.mainstay.head.amqp;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.common.FencingTokenValidator;
-import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
+import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.head.amqp.AmqpHeadConfig.ClientCertificates;
 import io.mainstay.head.amqp.AmqpHeadConfig.LoginName;
 import io.mainstay.head.base.Head;
@@ -130,7 +130,9 @@ public final class AmqpHeadFactory implements HeadFactory {
                 context.authenticator(),
                 context.platform(),
                 context.services().get(PublishAlarm.class),
-                context.services().find(FencingTokenValidator.class).orElse(FencingTokenValidator.NONE),
+                context.services()
+                        .find(FencingTokenValidator.class)
+                        .orElse(FencingTokenValidator.NONE),
                 context.services().find(HalfMessageStore.class).orElse(HalfMessageStore.NONE));
     }
 
@@ -140,7 +142,10 @@ public final class AmqpHeadFactory implements HeadFactory {
         return keys == null || !TLS.isEnabled(values)
                 ? null
                 : new AmqpHeadConfig.Tls(
-                        TLS.port(values), keys.certificate(), keys.key(), clientCertificateConfig(values));
+                        TLS.port(values),
+                        keys.certificate(),
+                        keys.key(),
+                        clientCertificateConfig(values));
     }
 
     private static @Nullable ClientCertificates clientCertificateConfig(SettingValues values) {

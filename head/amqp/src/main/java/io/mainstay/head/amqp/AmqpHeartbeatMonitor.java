@@ -68,7 +68,8 @@ final class AmqpHeartbeatMonitor {
             connection.sendHeartbeat();
         }
         bytesOut = connection.bytesOut();
-        idleChecks = connection.bytesIn() == bytesIn && !connection.isReadPaused() ? idleChecks + 1 : 0;
+        idleChecks =
+                connection.bytesIn() == bytesIn && !connection.isReadPaused() ? idleChecks + 1 : 0;
         bytesIn = connection.bytesIn();
         if (idleChecks >= MAX_IDLE_CHECKS) {
             stop();
@@ -81,7 +82,10 @@ final class AmqpHeartbeatMonitor {
         if (blocked && blockedTask == null) {
             blockedTask =
                     loop.scheduleAtFixedRate(
-                            connection::sendHeartbeat, BLOCKED_INTERVAL_SECONDS, BLOCKED_INTERVAL_SECONDS, TimeUnit.SECONDS);
+                            connection::sendHeartbeat,
+                            BLOCKED_INTERVAL_SECONDS,
+                            BLOCKED_INTERVAL_SECONDS,
+                            TimeUnit.SECONDS);
         } else if (!blocked && blockedTask != null) {
             blockedTask.cancel(false);
             blockedTask = null;

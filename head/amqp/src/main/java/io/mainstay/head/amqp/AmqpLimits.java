@@ -50,7 +50,8 @@ final class AmqpLimits {
     private static final int UNACKED_ENTRY_BYTES = 128;
 
     /// Maximum number of unacked deliveries of all channels: one sixteenth of the heap.
-    static final long NODE_MAX_UNACKED = Runtime.getRuntime().maxMemory() / 16 / UNACKED_ENTRY_BYTES;
+    static final long NODE_MAX_UNACKED =
+            Runtime.getRuntime().maxMemory() / 16 / UNACKED_ENTRY_BYTES;
 
     /// Retries before a request for a resource held by another client is rejected, and the delay
     /// before the second retry. A proxy may deliver the next connection before it reports that the

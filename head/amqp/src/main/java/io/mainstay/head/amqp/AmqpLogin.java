@@ -1,9 +1,9 @@
 package io.mainstay.head.amqp;
 
-import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.AuthCredentials;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.base.AuthResult;
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.ClientPrincipal;
 
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +69,9 @@ final class AmqpLogin {
             case AmqpSaslParser.PLAIN -> AmqpSaslParser.parsePlain(response);
             case AmqpSaslParser.AMQPLAIN -> AmqpSaslParser.parseAmqplain(response);
             case AmqpSaslParser.EXTERNAL ->
-                    certificateName == null ? null : new AuthCredentials.Certificate(certificateName);
+                    certificateName == null
+                            ? null
+                            : new AuthCredentials.Certificate(certificateName);
             default -> null;
         };
     }
@@ -87,7 +89,8 @@ final class AmqpLogin {
                             && password.equals(GUEST);
             done.accept(
                     guest
-                            ? new Outcome.Granted(new ClientPrincipal(GUEST, ClientPrincipal.ANONYMOUS.role()))
+                            ? new Outcome.Granted(
+                                    new ClientPrincipal(GUEST, ClientPrincipal.ANONYMOUS.role()))
                             : new Outcome.Rejected(
                                     "no users exist, so only guest with the password guest can log in"));
             return;

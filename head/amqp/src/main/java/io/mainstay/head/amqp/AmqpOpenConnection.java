@@ -2,8 +2,8 @@ package io.mainstay.head.amqp;
 
 import io.mainstay.head.amqp.AmqpHandshake.Peer;
 import io.mainstay.head.amqp.wire.AmqpException;
-import io.mainstay.head.amqp.wire.FrameType;
 import io.mainstay.head.amqp.wire.AmqpMethod;
+import io.mainstay.head.amqp.wire.FrameType;
 import io.mainstay.head.amqp.wire.MethodDecoder;
 import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.MethodWriter;
@@ -57,7 +57,11 @@ final class AmqpOpenConnection {
     private boolean leaderless;
 
     AmqpOpenConnection(
-            AmqpConnection connection, AmqpSharedState shared, Peer peer, AmqpAuthorizer authorizer, AmqpLogin login) {
+            AmqpConnection connection,
+            AmqpSharedState shared,
+            Peer peer,
+            AmqpAuthorizer authorizer,
+            AmqpLogin login) {
         this.connection = connection;
         this.shared = shared;
         this.peer = peer;
@@ -66,14 +70,17 @@ final class AmqpOpenConnection {
         this.id = shared.config().nodeName() + "." + Secrets.text(12);
         this.view = new ConnectionView(id, connection, peer);
         this.session =
-                shared.messaging().openSession(connection.transport().context().executor(), view.info().name());
+                shared.messaging()
+                        .openSession(
+                                connection.transport().context().executor(), view.info().name());
         this.window = new ConnectionWindow(() -> connection.runOnEventLoop(this::onWindowOpened));
         this.partialMessageBudget =
                 new PartialMessageBudget(
                         (long) shared.config().messageMaxBytes() * AmqpLimits.MAX_PARTIAL_MESSAGES);
         this.topology = new AmqpTopologyCalls(shared.messaging().topology(), connection);
         this.exclusiveQueues = new ExclusiveQueues(id, topology);
-        this.blocker = new PublisherBlocker(shared.alarm(), out(), peer.supports("connection.blocked"));
+        this.blocker =
+                new PublisherBlocker(shared.alarm(), out(), peer.supports("connection.blocked"));
         shared.messaging().clients().onOpened(view);
     }
 
@@ -134,7 +141,8 @@ final class AmqpOpenConnection {
             return;
         }
         switch (outcome) {
-            case AmqpLogin.Outcome.Granted _ -> out().emptyMethod(0, MethodId.CONNECTION_UPDATE_SECRET_OK);
+            case AmqpLogin.Outcome.Granted _ ->
+                    out().emptyMethod(0, MethodId.CONNECTION_UPDATE_SECRET_OK);
             case AmqpLogin.Outcome.Rejected _ ->
                     connection.fail(
                             0,
@@ -155,7 +163,12 @@ final class AmqpOpenConnection {
             return channel != null;
         }
         channel.closeWithError(
-                () -> out().channelClose(number, error.code().number(), error.replyText(), failedMethodId));
+                () ->
+                        out().channelClose(
+                                        number,
+                                        error.code().number(),
+                                        error.replyText(),
+                                        failedMethodId));
         return true;
     }
 

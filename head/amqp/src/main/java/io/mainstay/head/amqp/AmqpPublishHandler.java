@@ -40,7 +40,10 @@ final class AmqpPublishHandler implements PublishListener {
     private volatile boolean confirming;
     private int pendingCount;
 
-    AmqpPublishHandler(AmqpChannel channel, TransactionMethods transactions, AmqpConsumeHandler consumeHandler) {
+    AmqpPublishHandler(
+            AmqpChannel channel,
+            TransactionMethods transactions,
+            AmqpConsumeHandler consumeHandler) {
         this.channel = channel;
         this.transactions = transactions;
         this.validator = new AmqpPublishValidator(channel, consumeHandler);
@@ -148,7 +151,8 @@ final class AmqpPublishHandler implements PublishListener {
                                                                 : PublishOutcome.FAILED)));
     }
 
-    private ExchangeView resolveExchange(VhostView vhost, BasicPublish publish) throws AmqpException {
+    private ExchangeView resolveExchange(VhostView vhost, BasicPublish publish)
+            throws AmqpException {
         AmqpAuthorizer authorizer = channel.connection().authorizer();
         authorizer.checkExchange(Operation.WRITE, publish.exchange());
         ExchangeView exchange = AmqpResourceNames.requireExchange(vhost, publish.exchange());

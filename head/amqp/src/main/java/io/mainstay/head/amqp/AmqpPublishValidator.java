@@ -42,7 +42,8 @@ final class AmqpPublishValidator {
         if (expiration != null) {
             content.ttlMs(parseExpiration(expiration));
         }
-        if (properties.has(Property.REPLY_TO) && DirectReplyRouter.QUEUE.equals(properties.replyTo())) {
+        if (properties.has(Property.REPLY_TO)
+                && DirectReplyRouter.QUEUE.equals(properties.replyTo())) {
             content.properties(properties.withText(Property.REPLY_TO, replyKey()));
         }
         if (properties.has(Property.HEADERS)) {
@@ -109,7 +110,8 @@ final class AmqpPublishValidator {
             throw invalidExpiration(expiration, "no_integer");
         }
         if (end < expiration.length()) {
-            throw invalidExpiration(expiration, "{leftover_string,\"" + expiration.substring(end) + "\"}");
+            throw invalidExpiration(
+                    expiration, "{leftover_string,\"" + expiration.substring(end) + "\"}");
         }
         // A short string can hold numbers that overflow a long.
         BigInteger ms = new BigInteger(expiration);
@@ -179,7 +181,8 @@ final class AmqpPublishValidator {
         if (keys.size() + values.size() > AmqpLimits.MAX_CC_KEYS) {
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED,
-                    "CC and BCC exceed the limit of %s routing keys".formatted(AmqpLimits.MAX_CC_KEYS));
+                    "CC and BCC exceed the limit of %s routing keys"
+                            .formatted(AmqpLimits.MAX_CC_KEYS));
         }
         for (Object value : values) {
             if (value instanceof String key) {

@@ -38,14 +38,16 @@ final class AmqpTopologyCalls {
     /// Runs `done` on the event loop once this node reflects the changes made on other nodes, if
     /// that can be determined.
     void refresh(Runnable done) {
-        topology.awaitLatest().whenComplete((ignored, error) -> runOnEventLoop("topology refresh", done));
+        topology.awaitLatest()
+                .whenComplete((ignored, error) -> runOnEventLoop("topology refresh", done));
     }
 
     /// Deletes the exclusive queues of the closed connection. Disables retries, so that this
     /// remains the connection's last change.
     void onConnectionClosed(String owner, Runnable done) {
         closed = true;
-        topology.onConnectionClosed(owner).whenComplete((outcome, error) -> runOnEventLoop(owner, done));
+        topology.onConnectionClosed(owner)
+                .whenComplete((outcome, error) -> runOnEventLoop(owner, done));
     }
 
     private void runOnEventLoop(Object operation, Runnable action) {
@@ -62,7 +64,13 @@ final class AmqpTopologyCalls {
                         (outcome, error) ->
                                 runOnEventLoop(
                                         change,
-                                        () -> onChangeCompleted(change, attemptsLeft, outcome, error, done)));
+                                        () ->
+                                                onChangeCompleted(
+                                                        change,
+                                                        attemptsLeft,
+                                                        outcome,
+                                                        error,
+                                                        done)));
     }
 
     private void onChangeCompleted(

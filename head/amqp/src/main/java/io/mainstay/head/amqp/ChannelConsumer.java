@@ -175,7 +175,8 @@ final class ChannelConsumer implements DeliveryListener {
         channel.connection()
                 .transport()
                 .frames()
-                .writeContent(channel.number(), DeliveryProperties.of(queue, delivery), message.body());
+                .writeContent(
+                        channel.number(), DeliveryProperties.of(queue, delivery), message.body());
     }
 
     private void recordUnacked(long sequence) {
@@ -227,7 +228,8 @@ final class ChannelConsumer implements DeliveryListener {
     /// numbers that this consumer does not hold. As long as sequence numbers increase with delivery
     /// tags, it holds none between two deliveries that are settled together.
     void addToSettleBatch(long sequence) {
-        boolean extendsRange = rangeEnd != NONE && (sequence == rangeEnd + 1 || (ordered && sequence > rangeEnd));
+        boolean extendsRange =
+                rangeEnd != NONE && (sequence == rangeEnd + 1 || (ordered && sequence > rangeEnd));
         if (!extendsRange) {
             if (rangeStart != NONE) {
                 earlierRanges.add(rangeStart);
@@ -258,7 +260,8 @@ final class ChannelConsumer implements DeliveryListener {
             } else {
                 earlierRanges.add(rangeStart);
                 earlierRanges.add(rangeEnd);
-                consumer.settle(earlierRanges.stream().mapToLong(Long::longValue).toArray(), settlement);
+                consumer.settle(
+                        earlierRanges.stream().mapToLong(Long::longValue).toArray(), settlement);
                 earlierRanges.clear();
             }
         }

@@ -37,7 +37,10 @@ final class ConsumerArguments {
                     ReplyCode.PRECONDITION_FAILED,
                     "invalid arg '%s' for queue '%s' in vhost '%s': \"expected integer, got %s\""
                             .formatted(
-                                    PRIORITY, queue.name(), queue.vhost(), FieldTypeNames.name(value)));
+                                    PRIORITY,
+                                    queue.name(),
+                                    queue.vhost(),
+                                    FieldTypeNames.name(value)));
         }
         return Math.clamp(number, Integer.MIN_VALUE, Integer.MAX_VALUE);
     }
@@ -50,7 +53,10 @@ final class ConsumerArguments {
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED,
                     "invalid arg '%s' for %s: {unacceptable_type,%s}"
-                            .formatted(FAILOVER, AmqpResourceNames.describe(queue), FieldTypeNames.name(value)));
+                            .formatted(
+                                    FAILOVER,
+                                    AmqpResourceNames.describe(queue),
+                                    FieldTypeNames.name(value)));
         }
     }
 
@@ -103,7 +109,8 @@ final class ConsumerArguments {
                             : "expected first, last, next, an offset, a timestamp, or an interval such as 2h";
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED,
-                    "invalid arg '%s' for %s: %s".formatted(OFFSET, AmqpResourceNames.describe(queue), problem));
+                    "invalid arg '%s' for %s: %s"
+                            .formatted(OFFSET, AmqpResourceNames.describe(queue), problem));
         }
         return offset;
     }

@@ -1,9 +1,9 @@
 package io.mainstay.head.amqp;
 
 import io.mainstay.head.amqp.wire.AmqpException;
-import io.mainstay.head.amqp.wire.FrameType;
 import io.mainstay.head.amqp.wire.AmqpMethod;
 import io.mainstay.head.amqp.wire.AmqpMethod.BasicPublish;
+import io.mainstay.head.amqp.wire.FrameType;
 import io.mainstay.head.amqp.wire.MethodDecoder;
 import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.ReplyCode;
@@ -95,11 +95,12 @@ final class ContentAssembler {
         ByteBuf head =
                 payload.retainedSlice(at + HEADER_BYTES, payload.readableBytes() - HEADER_BYTES);
         try {
-            content = new AmqpContent(started, MessageProperties.of(head.nioBuffer()), head, (int) size);
+            content =
+                    new AmqpContent(
+                            started, MessageProperties.of(head.nioBuffer()), head, (int) size);
         } catch (FieldTableException e) {
             head.release();
-            throw new AmqpException(
-                    ReplyCode.SYNTAX_ERROR, "content header: " + e.getMessage());
+            throw new AmqpException(ReplyCode.SYNTAX_ERROR, "content header: " + e.getMessage());
         }
         if (size == 0) {
             return complete(content);
@@ -139,7 +140,8 @@ final class ContentAssembler {
         publish = null;
         budget.release(reservedBytes);
         reservedBytes = 0;
-        return new AmqpCommand(MethodId.BASIC_PUBLISH, finished.publish(), finished, finished.retainedBytes());
+        return new AmqpCommand(
+                MethodId.BASIC_PUBLISH, finished.publish(), finished, finished.retainedBytes());
     }
 
     /// Discards a partially received message.

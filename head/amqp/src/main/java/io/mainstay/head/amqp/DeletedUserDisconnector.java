@@ -32,7 +32,8 @@ final class DeletedUserDisconnector {
     }
 
     private Map<String, Long> currentUsers() {
-        return access.users().stream().collect(Collectors.toMap(UserInfo::name, UserInfo::createdMs));
+        return access.users().stream()
+                .collect(Collectors.toMap(UserInfo::name, UserInfo::createdMs));
     }
 
     private void onUsersChanged() {

@@ -33,7 +33,8 @@ final class DeliveryProperties {
             return MessageProperties.of(stored).withHeader(header, value).bytes();
         } catch (FieldTableException e) {
             throw new IllegalStateException(
-                    "Stored message properties are unreadable although they were validated on publish", e);
+                    "Stored message properties are unreadable although they were validated on publish",
+                    e);
         }
     }
 }

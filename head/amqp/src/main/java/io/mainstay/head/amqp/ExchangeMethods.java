@@ -110,7 +110,8 @@ final class ExchangeMethods {
         return vhost.name();
     }
 
-    private AmqpAuthorizer checkBindPermissions(String destination, String source) throws AmqpException {
+    private AmqpAuthorizer checkBindPermissions(String destination, String source)
+            throws AmqpException {
         AmqpResourceNames.checkNotDefaultExchange(destination);
         AmqpResourceNames.checkNotDefaultExchange(source);
         AmqpAuthorizer authorizer = channel.connection().authorizer();

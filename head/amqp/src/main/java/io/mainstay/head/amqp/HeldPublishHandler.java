@@ -30,12 +30,15 @@ final class HeldPublishHandler {
     }
 
     private static boolean hasHeader(AmqpContent content, String header) {
-        return content.parsedProperties().has(Property.HEADERS) && content.get().get(header) != null;
+        return content.parsedProperties().has(Property.HEADERS)
+                && content.get().get(header) != null;
     }
 
     /// Whether the publish is a hold, commit or rollback rather than a plain publish.
     boolean handles(AmqpContent content) {
-        return hasHeader(content, HOLD) || hasHeader(content, COMMIT) || hasHeader(content, ROLLBACK);
+        return hasHeader(content, HOLD)
+                || hasHeader(content, COMMIT)
+                || hasHeader(content, ROLLBACK);
     }
 
     /// A hold, commit or rollback to execute.
@@ -64,7 +67,8 @@ final class HeldPublishHandler {
         return done -> heldMessages.resolve(id, commit, done);
     }
 
-    private HalfMessageStore.PreparedMessage toHeldMessage(AmqpContent content) throws AmqpException {
+    private HalfMessageStore.PreparedMessage toHeldMessage(AmqpContent content)
+            throws AmqpException {
         MessageProperties properties = content.parsedProperties();
         String id = properties.messageId();
         if (id == null || !id.matches("[\\p{Graph}&&\\p{ASCII}]{1,128}")) {

@@ -47,7 +47,11 @@ final class QueueMethods {
         VhostView vhost = connection.vhost();
         AmqpAuthorizer authorizer = connection.authorizer();
         authorizer.checkQueue(Operation.CONFIGURE, queueName);
-        connection.shared().messaging().traffic().increment(TrafficCounters.Counter.QUEUES_DECLARED);
+        connection
+                .shared()
+                .messaging()
+                .traffic()
+                .increment(TrafficCounters.Counter.QUEUES_DECLARED);
         QueueView existing = vhost.queue(queueName);
         if (existing != null) {
             connection.exclusiveQueues().checkOwner(existing);
@@ -125,7 +129,8 @@ final class QueueMethods {
                                                                                 it))));
     }
 
-    private void sendReplyQueueDeclareOk(String name, boolean noWait, boolean exists) throws AmqpException {
+    private void sendReplyQueueDeclareOk(String name, boolean noWait, boolean exists)
+            throws AmqpException {
         if (!exists) {
             throw new AmqpException(
                     ReplyCode.NOT_FOUND,
@@ -162,7 +167,8 @@ final class QueueMethods {
                                         MethodId.QUEUE_DECLARE,
                                         rejection,
                                         it -> {
-                                            throw AmqpTopologyCalls.toAmqpException(it.reason(), it.message());
+                                            throw AmqpTopologyCalls.toAmqpException(
+                                                    it.reason(), it.message());
                                         }));
     }
 
@@ -223,7 +229,8 @@ final class QueueMethods {
         return vhost.name();
     }
 
-    private AmqpAuthorizer checkBindPermissions(String queue, String exchange) throws AmqpException {
+    private AmqpAuthorizer checkBindPermissions(String queue, String exchange)
+            throws AmqpException {
         AmqpResourceNames.checkNotDefaultExchange(exchange);
         AmqpAuthorizer authorizer = channel.connection().authorizer();
         authorizer.checkQueue(Operation.WRITE, queue);
@@ -287,7 +294,8 @@ final class QueueMethods {
         sendMessageCount(outcome, noWait, MethodId.QUEUE_DELETE_OK);
     }
 
-    private void sendMessageCount(CountOutcome outcome, boolean noWait, int id) throws AmqpException {
+    private void sendMessageCount(CountOutcome outcome, boolean noWait, int id)
+            throws AmqpException {
         switch (outcome) {
             case CountOutcome.Done(long messages) -> {
                 if (!noWait) {

@@ -34,7 +34,8 @@ final class ServerProperties {
         Map<String, Object> properties = new LinkedHashMap<>();
         properties.put("capabilities", new FieldTable(capabilities));
         properties.put("cluster_name", nodeName);
-        properties.put("information", "Mainstay implements AMQP 0-9-1 and is compatible with RabbitMQ");
+        properties.put(
+                "information", "Mainstay implements AMQP 0-9-1 and is compatible with RabbitMQ");
         properties.put("platform", "Mainstay");
         properties.put("product", "RabbitMQ");
         properties.put("version", "3.13.7");

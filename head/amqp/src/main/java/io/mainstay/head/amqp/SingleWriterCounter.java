@@ -10,7 +10,9 @@ final class SingleWriterCounter {
 
     static {
         try {
-            VALUE = MethodHandles.lookup().findVarHandle(SingleWriterCounter.class, "value", long.class);
+            VALUE =
+                    MethodHandles.lookup()
+                            .findVarHandle(SingleWriterCounter.class, "value", long.class);
         } catch (ReflectiveOperationException e) {
             throw new ExceptionInInitializerError(e);
         }

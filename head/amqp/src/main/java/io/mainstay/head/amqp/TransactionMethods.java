@@ -32,7 +32,8 @@ final class TransactionMethods {
 
     private record BufferedPublish(AmqpContent content, List<QueueView> targets) {}
 
-    private record BufferedSettlement(long tag, Object source, long sequence, Settlement settlement) {
+    private record BufferedSettlement(
+            long tag, Object source, long sequence, Settlement settlement) {
 
         QueueView queue() {
             return source instanceof ChannelConsumer consumer
@@ -104,7 +105,8 @@ final class TransactionMethods {
             Check.present(publishHandler, "not wired")
                     .recordTransactionalPublish(buffered.content(), buffered.targets().size());
             if (!buffered.targets().isEmpty()) {
-                published.add(new Transaction.PendingPublish(buffered.content(), buffered.targets()));
+                published.add(
+                        new Transaction.PendingPublish(buffered.content(), buffered.targets()));
             } else if (buffered.content().publish().mandatory()) {
                 Check.present(publishHandler, "not wired").sendReturn(buffered.content());
                 PublishSpans.end(buffered.content(), Outcome.RETURNED);
@@ -134,9 +136,12 @@ final class TransactionMethods {
                         new Transaction(published, settled),
                         success -> {
                             committing.forEach(
-                                    buffered -> PublishSpans.onCommitCompleted(buffered.content(), success));
+                                    buffered ->
+                                            PublishSpans.onCommitCompleted(
+                                                    buffered.content(), success));
                             release(committing);
-                            channel.resumeWith(MethodId.TX_COMMIT, success, this::onCommitCompleted);
+                            channel.resumeWith(
+                                    MethodId.TX_COMMIT, success, this::onCommitCompleted);
                         });
     }
 
@@ -146,7 +151,8 @@ final class TransactionMethods {
         }
         Set<ChannelConsumer> affectedConsumers = new LinkedHashSet<>();
         for (BufferedSettlement buffered : settlements) {
-            Check.present(ackHandler, "not wired").traceCommittedSettlement(buffered.tag(), buffered.settlement());
+            Check.present(ackHandler, "not wired")
+                    .traceCommittedSettlement(buffered.tag(), buffered.settlement());
             if (buffered.source() instanceof ChannelConsumer consumer) {
                 consumer.onSettledByTransaction();
                 affectedConsumers.add(consumer);

@@ -121,7 +121,8 @@ class AmqpErrorsTest {
         channel.confirmSelect();
         channel.basicPublish("", "q", held.messageId("two words").build(), new byte[0]);
         assertThat(reasonOf(channel))
-                .startsWith("406 PRECONDITION_FAILED - a message with x-hold requires a message_id");
+                .startsWith(
+                        "406 PRECONDITION_FAILED - a message with x-hold requires a message_id");
         // This listener has no transaction service.
         channel = connection.createChannel();
         channel.confirmSelect();
@@ -229,7 +230,8 @@ class AmqpErrorsTest {
     void unimplementedFeaturesCloseTheConnection() throws Exception {
         assertClosesConnection(
                 () -> channel.basicQos(1, 0, false), "540 NOT_IMPLEMENTED - prefetch_size!=0 (1)");
-        assertClosesConnection(() -> channel.basicRecover(false), "540 NOT_IMPLEMENTED - requeue=false");
+        assertClosesConnection(
+                () -> channel.basicRecover(false), "540 NOT_IMPLEMENTED - requeue=false");
         channel.basicPublish("", "q", false, true, null, new byte[0]);
         assertThat(reasonOf(channel)).isEqualTo("540 NOT_IMPLEMENTED - immediate=true");
     }

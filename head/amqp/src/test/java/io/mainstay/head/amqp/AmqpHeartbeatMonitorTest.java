@@ -18,7 +18,8 @@ class AmqpHeartbeatMonitorTest {
     private final FakeMonitoredConnection connection = new FakeMonitoredConnection();
     private AmqpHeartbeatMonitor heartbeats;
 
-    private static final class FakeMonitoredConnection implements AmqpHeartbeatMonitor.MonitoredConnection {
+    private static final class FakeMonitoredConnection
+            implements AmqpHeartbeatMonitor.MonitoredConnection {
         long bytesIn;
         long bytesOut;
         boolean paused;

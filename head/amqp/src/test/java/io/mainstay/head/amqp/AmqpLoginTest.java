@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.access.api.Role;
 import io.mainstay.head.amqp.AmqpHeadConfig.LoginName;
-import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.AuthCredentials;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.base.AuthResult;
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.ClientPrincipal;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -33,7 +33,8 @@ class AmqpLoginTest {
 
                 @Override
                 public AuthResult checkFast(AuthCredentials credentials) {
-                    return new AuthResult.Granted(new ClientPrincipal(AmqpLogin.userName(credentials), Role.CLIENT));
+                    return new AuthResult.Granted(
+                            new ClientPrincipal(AmqpLogin.userName(credentials), Role.CLIENT));
                 }
 
                 @Override
@@ -62,10 +63,12 @@ class AmqpLoginTest {
     @Test
     void guestConnectsFromLocalhostOnly() {
         for (Authenticator users : List.of(ACCEPT_ALL, Authenticator.allowAll())) {
-            assertThat(loggedInUser(users, true, AmqpSaslParser.PLAIN, "\0guest\0guest")).isEqualTo("guest");
+            assertThat(loggedInUser(users, true, AmqpSaslParser.PLAIN, "\0guest\0guest"))
+                    .isEqualTo("guest");
             assertThat(loggedInUser(users, false, AmqpSaslParser.PLAIN, "\0guest\0guest")).isNull();
         }
-        assertThat(loggedInUser(ACCEPT_ALL, false, AmqpSaslParser.PLAIN, "\0app\0secret")).isEqualTo("app");
+        assertThat(loggedInUser(ACCEPT_ALL, false, AmqpSaslParser.PLAIN, "\0app\0secret"))
+                .isEqualTo("app");
     }
 
     @Test
@@ -84,7 +87,8 @@ class AmqpLoginTest {
                 .authenticate(
                         AmqpSaslParser.PLAIN,
                         "\0guest\0guest".getBytes(StandardCharsets.UTF_8),
-                        outcome -> assertThat(outcome).isInstanceOf(AmqpLogin.Outcome.Rejected.class));
+                        outcome ->
+                                assertThat(outcome).isInstanceOf(AmqpLogin.Outcome.Rejected.class));
     }
 
     @Test
@@ -97,8 +101,10 @@ class AmqpLoginTest {
 
     @Test
     void certificateAuthenticatesTheUserItNames() {
-        assertThat(loggedInUser(ACCEPT_ALL, false, AmqpSaslParser.EXTERNAL, "")).isEqualTo("CN=orders");
-        assertThat(loggedInUser(ACCEPT_ALL, false, AmqpSaslParser.EXTERNAL, "somebody")).isEqualTo("CN=orders");
+        assertThat(loggedInUser(ACCEPT_ALL, false, AmqpSaslParser.EXTERNAL, ""))
+                .isEqualTo("CN=orders");
+        assertThat(loggedInUser(ACCEPT_ALL, false, AmqpSaslParser.EXTERNAL, "somebody"))
+                .isEqualTo("CN=orders");
         AmqpLogin without = new AmqpLogin(ACCEPT_ALL, Set.of(), true, null);
         assertThat(without.mechanisms()).isEqualTo("PLAIN AMQPLAIN");
         without.authenticate(
@@ -123,7 +129,8 @@ class AmqpLoginTest {
         assertThat(CertificateUserName.of(subject, LoginName.DISTINGUISHED_NAME))
                 .isEqualTo("EMAILADDRESS=a@shop.example,CN=or\\,ders,OU=Sales,O=Shop");
         assertThat(CertificateUserName.of(subject, LoginName.COMMON_NAME)).isEqualTo("or,ders");
-        assertThat(CertificateUserName.of(new X500Principal("O=Shop"), LoginName.COMMON_NAME)).isNull();
+        assertThat(CertificateUserName.of(new X500Principal("O=Shop"), LoginName.COMMON_NAME))
+                .isNull();
         assertThat(CertificateUserName.of(new X500Principal(""), LoginName.DISTINGUISHED_NAME))
                 .isNull();
     }

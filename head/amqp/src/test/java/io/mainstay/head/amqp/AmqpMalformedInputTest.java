@@ -97,11 +97,16 @@ class AmqpMalformedInputTest {
 
     @Test
     void tuningOutsideTheLimitsIsRejected() throws Exception {
-        assertTuningRejected(0, 131_072, "530 NOT_ALLOWED - negotiated channel_max = 0 (no limit) is higher");
-        assertTuningRejected(4000, 131_072, "530 NOT_ALLOWED - negotiated channel_max = 4000 is higher");
-        assertTuningRejected(100, 0, "530 NOT_ALLOWED - negotiated frame_max = 0 (no limit) is higher");
-        assertTuningRejected(100, 4095, "530 NOT_ALLOWED - negotiated frame_max = 4095 is lower than");
-        assertTuningRejected(100, 200_000, "530 NOT_ALLOWED - negotiated frame_max = 200000 is higher");
+        assertTuningRejected(
+                0, 131_072, "530 NOT_ALLOWED - negotiated channel_max = 0 (no limit) is higher");
+        assertTuningRejected(
+                4000, 131_072, "530 NOT_ALLOWED - negotiated channel_max = 4000 is higher");
+        assertTuningRejected(
+                100, 0, "530 NOT_ALLOWED - negotiated frame_max = 0 (no limit) is higher");
+        assertTuningRejected(
+                100, 4095, "530 NOT_ALLOWED - negotiated frame_max = 4095 is lower than");
+        assertTuningRejected(
+                100, 200_000, "530 NOT_ALLOWED - negotiated frame_max = 200000 is higher");
     }
 
     private void assertTuningRejected(int channels, int frame, String message) throws Exception {
@@ -133,11 +138,13 @@ class AmqpMalformedInputTest {
         try (RawAmqpClient client = open()) {
             client.raw(
                     (byte) 1, (byte) 0, (byte) 1, (byte) 0, (byte) 0, (byte) 0, (byte) 0, (byte) 7);
-            assertConnectionClosed(client, "501 FRAME_ERROR - type 1, channel 1: invalid frame end marker 0x07");
+            assertConnectionClosed(
+                    client, "501 FRAME_ERROR - type 1, channel 1: invalid frame end marker 0x07");
         }
         try (RawAmqpClient client = open()) {
             client.frame(5, 0, new byte[0]);
-            assertConnectionClosed(client, "501 FRAME_ERROR - type 5, channel 0: unknown frame type");
+            assertConnectionClosed(
+                    client, "501 FRAME_ERROR - type 5, channel 0: unknown frame type");
         }
         try (RawAmqpClient client = open()) {
             client.frame(8, 1, new byte[0]);
@@ -150,11 +157,13 @@ class AmqpMalformedInputTest {
         try (RawAmqpClient client = open()) {
             publish(client);
             publish(client);
-            assertConnectionClosed(client, "505 UNEXPECTED_FRAME - expected content header for class 60");
+            assertConnectionClosed(
+                    client, "505 UNEXPECTED_FRAME - expected content header for class 60");
         }
         try (RawAmqpClient client = open()) {
             client.frame(3, 1, new byte[1]);
-            assertConnectionClosed(client, "505 UNEXPECTED_FRAME - expected method frame, got content body");
+            assertConnectionClosed(
+                    client, "505 UNEXPECTED_FRAME - expected method frame, got content body");
         }
         try (RawAmqpClient client = open()) {
             publish(client);
@@ -173,7 +182,9 @@ class AmqpMalformedInputTest {
             publish(client);
             client.frame(2, 1, header(60, 3));
             client.frame(3, 1, new byte[4]);
-            assertConnectionClosed(client, "505 UNEXPECTED_FRAME - content body exceeds the size declared in its header by 1 bytes");
+            assertConnectionClosed(
+                    client,
+                    "505 UNEXPECTED_FRAME - content body exceeds the size declared in its header by 1 bytes");
         }
     }
 

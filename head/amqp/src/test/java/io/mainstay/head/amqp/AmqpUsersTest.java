@@ -11,10 +11,10 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 
 import io.mainstay.access.api.Role;
-import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.AuthCredentials;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.base.AuthResult;
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.messaging.api.PublishAlarm;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyChange.PutPermission;
@@ -138,7 +138,8 @@ class AmqpUsersTest {
 
     @Test
     void userDeletedDuringLoginIsDisconnected() {
-        messaging.apply(new TopologyCommand.ApplyChange(1, new PutPermission("root", "/", ".*", "", "")));
+        messaging.apply(
+                new TopologyCommand.ApplyChange(1, new PutPermission("root", "/", ".*", "", "")));
         users.change(null);
         assertRejected(() -> connect("root", "secret"), "refused for user 'root'");
     }

@@ -38,7 +38,8 @@ final class FakeMessaging implements Messaging, Topology {
 
     private final TopologyMachine machine = new TopologyMachine(() -> SLOTS);
     private final Map<Long, FakeQueue> queues = new HashMap<>();
-    private final List<ClientConnections.ClientConnection> connections = new CopyOnWriteArrayList<>();
+    private final List<ClientConnections.ClientConnection> connections =
+            new CopyOnWriteArrayList<>();
     private final List<Runnable> held = new ArrayList<>();
     private final Set<String> down = ConcurrentHashMap.newKeySet();
     private final TrafficCounters traffic = new TrafficCounters();

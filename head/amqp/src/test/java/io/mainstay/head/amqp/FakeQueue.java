@@ -166,7 +166,9 @@ final class FakeQueue {
         }
 
         boolean takeOne() {
-            if (!spec.autoAck() && spec.prefetch() > 0 && queue.unackedCountOf(this) >= spec.prefetch()) {
+            if (!spec.autoAck()
+                    && spec.prefetch() > 0
+                    && queue.unackedCountOf(this) >= spec.prefetch()) {
                 return false;
             }
             int bytes = queue.ready.firstEntry().getValue().message().bodyBytes();

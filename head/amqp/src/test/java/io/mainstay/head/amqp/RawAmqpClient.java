@@ -69,7 +69,8 @@ final class RawAmqpClient implements AutoCloseable {
         FieldTable properties =
                 FieldTable.EMPTY.with(
                         "capabilities",
-                        FieldTable.EMPTY.with("authentication_failure_close", supportsFailureClose));
+                        FieldTable.EMPTY.with(
+                                "authentication_failure_close", supportsFailureClose));
         byte[] table = FieldTableCodec.encode(properties);
         byte[] response = ("\0" + user + "\0" + password).getBytes(StandardCharsets.UTF_8);
         ByteBuffer arguments = ByteBuffer.allocate(table.length + 6 + 4 + response.length + 6);

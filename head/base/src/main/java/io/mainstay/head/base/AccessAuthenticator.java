@@ -16,9 +16,11 @@ import java.util.function.Consumer;
 ///
 /// @param alwaysRequired requires credentials even without users, for a node that other machines
 ///     can reach
-public record AccessAuthenticator(AccessControl access, boolean alwaysRequired) implements Authenticator {
+public record AccessAuthenticator(AccessControl access, boolean alwaysRequired)
+        implements Authenticator {
 
-    private static final AuthResult GRANTED_ANONYMOUS = new AuthResult.Granted(ClientPrincipal.ANONYMOUS);
+    private static final AuthResult GRANTED_ANONYMOUS =
+            new AuthResult.Granted(ClientPrincipal.ANONYMOUS);
 
     @Override
     public boolean isRequired() {
@@ -57,8 +59,12 @@ public record AccessAuthenticator(AccessControl access, boolean alwaysRequired) 
     public void check(AuthCredentials credentials, Consumer<AuthResult> done) {
         switch (credentials) {
             case AuthCredentials.Basic(String user, String password) ->
-                    access.checkPassword(user, password, verification -> done.accept(toAuthResult(verification)));
-            case AuthCredentials.Bearer _, AuthCredentials.Certificate _ -> done.accept(checkFast(credentials));
+                    access.checkPassword(
+                            user,
+                            password,
+                            verification -> done.accept(toAuthResult(verification)));
+            case AuthCredentials.Bearer _, AuthCredentials.Certificate _ ->
+                    done.accept(checkFast(credentials));
         }
     }
 
@@ -74,7 +80,11 @@ public record AccessAuthenticator(AccessControl access, boolean alwaysRequired) 
         return switch (verification) {
             case VerificationResult.Granted(var verified) ->
                     new AuthResult.Granted(
-                            new ClientPrincipal(verified.user(), verified.role(), verified.namespaces(), verified.tags()));
+                            new ClientPrincipal(
+                                    verified.user(),
+                                    verified.role(),
+                                    verified.namespaces(),
+                                    verified.tags()));
             case VerificationResult.Denied denied -> new AuthResult.Denied();
             case VerificationResult.NotCached unsure -> new AuthResult.NeedsFullCheck();
             case VerificationResult.Unavailable unavailable -> new AuthResult.Unavailable();

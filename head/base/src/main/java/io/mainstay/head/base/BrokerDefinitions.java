@@ -22,5 +22,6 @@ public interface BrokerDefinitions {
     /// @param skipped messages about items that have no equivalent here
     /// @param rejected messages about rejected items; the other items were imported
     /// @param parseError empty if the file is valid; otherwise the error, and nothing was changed
-    record ImportResult(int items, List<String> skipped, List<String> rejected, String parseError) {}
+    record ImportResult(
+            int items, List<String> skipped, List<String> rejected, String parseError) {}
 }

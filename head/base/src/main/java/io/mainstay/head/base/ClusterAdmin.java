@@ -59,7 +59,8 @@ public interface ClusterAdmin {
     ///
     /// @param node the node's name or id
     /// @param allowDataLoss replaces it even if it has the only replica of some queues
-    CompletionStage<Map<String, Object>> replace(String node, boolean cancel, boolean allowDataLoss);
+    CompletionStage<Map<String, Object>> replace(
+            String node, boolean cancel, boolean allowDataLoss);
 
     /// Balances leadership across the nodes by the load of the raft groups.
     ///

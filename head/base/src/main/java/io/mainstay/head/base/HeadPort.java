@@ -26,12 +26,10 @@ public record HeadPort(String id, int defaultPort, String description, boolean t
                         "",
                         0,
                         65_535,
-                        "Port of the %s listener (%s); 0 picks a free port.".formatted(id, description)),
+                        "Port of the %s listener (%s); 0 picks a free port."
+                                .formatted(id, description)),
                 Setting.of(
-                        Type.SWITCH,
-                        id + ".enabled",
-                        "true",
-                        "Enables the " + id + " listener."));
+                        Type.SWITCH, id + ".enabled", "true", "Enables the " + id + " listener."));
     }
 
     /// Returns the configured port; 0 means any free port.

@@ -16,7 +16,8 @@ import java.util.function.Consumer;
 /// @param checksOptionalCredentials whether credentials are checked even when they are not
 ///     required: true if an authenticated caller gets more permissions, false for stock clients,
 ///     which always send credentials
-public record PortAuthenticator(Authenticator delegate, BooleanSupplier authRequired, boolean checksOptionalCredentials)
+public record PortAuthenticator(
+        Authenticator delegate, BooleanSupplier authRequired, boolean checksOptionalCredentials)
         implements Authenticator {
 
     /// Returns the authenticator for a port that has its own authentication policy, see
@@ -41,7 +42,9 @@ public record PortAuthenticator(Authenticator delegate, BooleanSupplier authRequ
 
     @Override
     public @Nullable ClientPrincipal refresh(ClientPrincipal previous) {
-        return isRequired() || (checksOptionalCredentials && !previous.name().isEmpty()) ? delegate.refresh(previous) : previous;
+        return isRequired() || (checksOptionalCredentials && !previous.name().isEmpty())
+                ? delegate.refresh(previous)
+                : previous;
     }
 
     @Override

@@ -44,7 +44,8 @@ public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
 
     /// @param certificateSetting the configuration key of the certificate file, for error messages;
     ///     `keySetting` is that of the key file
-    public static TlsKeyMaterial read(String certificateSetting, String keySetting, TlsKeyFiles files)
+    public static TlsKeyMaterial read(
+            String certificateSetting, String keySetting, TlsKeyFiles files)
             throws InvalidFileException {
         List<X509Certificate> chain = readCertificates(certificateSetting, files.certificate());
         PublicKey publicKey = chain.getFirst().getPublicKey();
@@ -61,7 +62,8 @@ public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
     /// Reads the certificates of a PEM file, which must contain at least one.
     ///
     /// @param key the configuration key, for error messages
-    public static List<X509Certificate> readCertificates(String key, Path file) throws InvalidFileException {
+    public static List<X509Certificate> readCertificates(String key, Path file)
+            throws InvalidFileException {
         byte[] bytes = read(key, file);
         try {
             List<X509Certificate> chain =
@@ -83,8 +85,8 @@ public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
     /// one. Each must be signed by one of the CAs.
     ///
     /// @param key the configuration key, for error messages
-    public static List<X509CRL> readCrls(
-            String key, Path file, List<X509Certificate> trustedCas) throws InvalidFileException {
+    public static List<X509CRL> readCrls(String key, Path file, List<X509Certificate> trustedCas)
+            throws InvalidFileException {
         byte[] bytes = read(key, file);
         List<X509CRL> crls;
         try {
@@ -95,10 +97,12 @@ public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
                             .map((CRL one) -> (X509CRL) one)
                             .toList();
         } catch (GeneralSecurityException malformed) {
-            throw new InvalidFileException(key, file, "contains no PEM certificate revocation list", malformed);
+            throw new InvalidFileException(
+                    key, file, "contains no PEM certificate revocation list", malformed);
         }
         if (crls.isEmpty()) {
-            throw new InvalidFileException(key, file, "contains no PEM certificate revocation list");
+            throw new InvalidFileException(
+                    key, file, "contains no PEM certificate revocation list");
         }
         for (X509CRL crl : crls) {
             if (trustedCas.stream().noneMatch(ca -> hasSigned(ca, crl))) {
@@ -126,7 +130,8 @@ public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
         }
     }
 
-    private static PrivateKey key(String name, Path file, String algorithm) throws InvalidFileException {
+    private static PrivateKey key(String name, Path file, String algorithm)
+            throws InvalidFileException {
         String text = new String(read(name, file), StandardCharsets.ISO_8859_1);
         Matcher found = KEY.matcher(text);
         if (!found.find()) {
@@ -144,7 +149,10 @@ public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
                     .generatePrivate(new PKCS8EncodedKeySpec(encoded));
         } catch (IllegalArgumentException | GeneralSecurityException malformed) {
             throw new InvalidFileException(
-                    name, file, "contains no key for the certificate's algorithm " + algorithm, malformed);
+                    name,
+                    file,
+                    "contains no key for the certificate's algorithm " + algorithm,
+                    malformed);
         }
     }
 

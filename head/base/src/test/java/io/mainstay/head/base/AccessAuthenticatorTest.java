@@ -29,7 +29,8 @@ import java.util.function.Consumer;
 class AccessAuthenticatorTest {
 
     private static final AuthCredentials ROOT = new AuthCredentials.Basic("root", "root password");
-    private static final AuthResult ADMIN = new AuthResult.Granted(new ClientPrincipal("root", Role.ADMIN));
+    private static final AuthResult ADMIN =
+            new AuthResult.Granted(new ClientPrincipal("root", Role.ADMIN));
 
     @TempDir Path directory;
 
@@ -70,10 +71,12 @@ class AccessAuthenticatorTest {
     @Test
     void loopbackNodeWithoutUsersAcceptsAllClients() {
         assertThat(authenticator.isRequired()).isFalse();
-        assertThat(authenticator.checkFast(ROOT)).isEqualTo(new AuthResult.Granted(ClientPrincipal.ANONYMOUS));
+        assertThat(authenticator.checkFast(ROOT))
+                .isEqualTo(new AuthResult.Granted(ClientPrincipal.ANONYMOUS));
         AccessAuthenticator always = new AccessAuthenticator(access, true);
         assertThat(always.isRequired()).isTrue();
-        assertThat(always.checkFast(new AuthCredentials.Bearer("x"))).isEqualTo(new AuthResult.Denied());
+        assertThat(always.checkFast(new AuthCredentials.Bearer("x")))
+                .isEqualTo(new AuthResult.Denied());
     }
 
     @Test
@@ -82,7 +85,9 @@ class AccessAuthenticatorTest {
                 done -> access.putUser("root", Role.ADMIN, "root password", done));
         assertThat(authenticator.isRequired()).isTrue();
         assertThat(authenticator.checkFast(ROOT)).isEqualTo(new AuthResult.NeedsFullCheck());
-        assertThat(AccessAuthenticatorTest.<AuthResult>await(done -> authenticator.check(ROOT, done)))
+        assertThat(
+                        AccessAuthenticatorTest.<AuthResult>await(
+                                done -> authenticator.check(ROOT, done)))
                 .isEqualTo(ADMIN);
         assertThat(authenticator.checkFast(ROOT)).isEqualTo(ADMIN);
         assertThat(

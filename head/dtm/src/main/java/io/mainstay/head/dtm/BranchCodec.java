@@ -17,7 +17,8 @@ interface BranchCodec {
     /// @param request receives the method, path and headers
     /// @return the request body
     /// @throws InvalidDtmRequestException if the payload cannot be encoded for this protocol
-    Buffer encodeRequest(BranchCall call, URI uri, RequestOptions request) throws InvalidDtmRequestException;
+    Buffer encodeRequest(BranchCall call, URI uri, RequestOptions request)
+            throws InvalidDtmRequestException;
 
     Future<CallResult> decodeResponse(HttpClientResponse response);
 

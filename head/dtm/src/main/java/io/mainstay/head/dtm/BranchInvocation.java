@@ -14,7 +14,8 @@ record BranchInvocation(String op, Buffer payload) {
         if (call.mode() == TransactionMode.WORKFLOW) {
             DtmJsonObject note = DtmJsonObject.parse("custom_data", call.payload());
             return new BranchInvocation(
-                    note.string("name"), Buffer.buffer(DtmJsonObject.bytes("data", note.string("data"))));
+                    note.string("name"),
+                    Buffer.buffer(DtmJsonObject.bytes("data", note.string("data"))));
         }
         boolean binary = BranchProtocol.ofAddress(call.target()) == BranchProtocol.GRPC;
         return new BranchInvocation(

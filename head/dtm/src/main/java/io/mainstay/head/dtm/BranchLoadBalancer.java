@@ -1,10 +1,10 @@
 package io.mainstay.head.dtm;
 
-import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstanceStatus;
-import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.ServiceInstancesView;
+import io.mainstay.registry.api.ServiceRegistry;
 
 import java.util.List;
 import java.util.Locale;
@@ -33,7 +33,10 @@ final class BranchLoadBalancer {
         }
         List<RegisteredInstance> up =
                 found.instances().stream()
-                        .filter(each -> each.status() == ServiceInstanceStatus.UP && each.weight() > 0)
+                        .filter(
+                                each ->
+                                        each.status() == ServiceInstanceStatus.UP
+                                                && each.weight() > 0)
                         .toList();
         return up.isEmpty()
                 ? Optional.empty()

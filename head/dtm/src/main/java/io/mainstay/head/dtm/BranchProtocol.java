@@ -38,7 +38,8 @@ enum BranchProtocol {
     }
 
     /// @param dtmName if empty, `fallback` is returned
-    static BranchProtocol of(String dtmName, BranchProtocol fallback) throws InvalidDtmRequestException {
+    static BranchProtocol of(String dtmName, BranchProtocol fallback)
+            throws InvalidDtmRequestException {
         if (dtmName.isEmpty()) {
             return fallback;
         }
@@ -65,7 +66,9 @@ enum BranchProtocol {
             case HTTP -> original;
             // As in dtm, other addresses are called with plain HTTP.
             case JSON_RPC ->
-                    original.startsWith("http") && original.contains("method") ? prefix + original : original;
+                    original.startsWith("http") && original.contains("method")
+                            ? prefix + original
+                            : original;
             case GRPC ->
                     original.startsWith(TOPIC)
                             ? BYTES_TOPIC + original.substring(TOPIC.length())
@@ -79,7 +82,8 @@ enum BranchProtocol {
     }
 
     /// Converts a payload to its stored format: base64 for a gRPC branch, otherwise a string.
-    static String toStoredPayload(String address, byte[] original) throws InvalidDtmRequestException {
+    static String toStoredPayload(String address, byte[] original)
+            throws InvalidDtmRequestException {
         if (ofAddress(address) == GRPC || address.startsWith(BYTES_TOPIC)) {
             return Base64.getEncoder().encodeToString(original);
         }

@@ -144,9 +144,15 @@ final class CheckReplyQueue implements DeliveryListener {
         switch (body.strip().toLowerCase(Locale.ROOT)) {
             case "commit" -> complete(id, new CallResult(Kind.SUCCESS, ""));
             case "rollback" ->
-                    complete(id, new CallResult(Kind.FAILURE, "the sender rolled back its local transaction"));
+                    complete(
+                            id,
+                            new CallResult(
+                                    Kind.FAILURE, "the sender rolled back its local transaction"));
             default ->
-                    complete(id, CallResult.unknown("the sender's reply was neither 'commit' nor 'rollback'"));
+                    complete(
+                            id,
+                            CallResult.unknown(
+                                    "the sender's reply was neither 'commit' nor 'rollback'"));
         }
     }
 

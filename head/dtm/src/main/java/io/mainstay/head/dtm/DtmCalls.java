@@ -4,13 +4,13 @@ import static io.vertx.core.http.HttpMethod.GET;
 import static io.vertx.core.http.HttpMethod.POST;
 
 import io.mainstay.head.dtm.DtmRoute.Permission;
-import io.mainstay.transactions.api.TransactionDiscrepancy;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
 import io.mainstay.transactions.api.ReconciliationReport;
+import io.mainstay.transactions.api.TransactionDiscrepancy;
 import io.mainstay.transactions.api.TransactionLimits;
 import io.mainstay.transactions.api.TransactionOutcome;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -52,13 +52,25 @@ final class DtmCalls {
                         Permission.NONE,
                         request -> request.respond(Map.of("version", version))),
                 new DtmRoute(GET, "/api/dtmsvr/newGid", Permission.USE, handler::newGid),
-                new DtmRoute(POST, "/api/dtmsvr/prepare", Permission.USE, withJsonBody(handler::prepare)),
-                new DtmRoute(POST, "/api/dtmsvr/submit", Permission.USE, withJsonBody(handler::submit)),
-                new DtmRoute(POST, "/api/dtmsvr/abort", Permission.USE, withJsonBody(handler::abort)),
                 new DtmRoute(
-                        POST, "/api/dtmsvr/registerBranch", Permission.USE, withJsonBody(handler::register)),
+                        POST,
+                        "/api/dtmsvr/prepare",
+                        Permission.USE,
+                        withJsonBody(handler::prepare)),
                 new DtmRoute(
-                        POST, "/api/dtmsvr/registerXaBranch", Permission.USE, withJsonBody(handler::register)),
+                        POST, "/api/dtmsvr/submit", Permission.USE, withJsonBody(handler::submit)),
+                new DtmRoute(
+                        POST, "/api/dtmsvr/abort", Permission.USE, withJsonBody(handler::abort)),
+                new DtmRoute(
+                        POST,
+                        "/api/dtmsvr/registerBranch",
+                        Permission.USE,
+                        withJsonBody(handler::register)),
+                new DtmRoute(
+                        POST,
+                        "/api/dtmsvr/registerXaBranch",
+                        Permission.USE,
+                        withJsonBody(handler::register)),
                 new DtmRoute(
                         POST,
                         "/api/dtmsvr/registerTccBranch",
@@ -71,7 +83,8 @@ final class DtmCalls {
                         withJsonBody(handler::prepareWorkflow)),
                 new DtmRoute(POST, "/api/dtmsvr/report", Permission.USE, this::report),
                 new DtmRoute(POST, "/api/dtmsvr/forceStop", Permission.OPERATE, this::stop),
-                new DtmRoute(POST, "/api/dtmsvr/resetNextCronTime", Permission.OPERATE, this::retry));
+                new DtmRoute(
+                        POST, "/api/dtmsvr/resetNextCronTime", Permission.OPERATE, this::retry));
     }
 
     private static DtmRoute.Call withJsonBody(DtmTransactionHandler.Operation call) {

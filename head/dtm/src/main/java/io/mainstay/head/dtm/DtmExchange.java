@@ -50,9 +50,11 @@ interface DtmExchange {
             case TransactionOutcome.NotFound() -> fail("Transaction not found");
             case TransactionOutcome.Conflict(var _, String message) -> fail(message);
             case TransactionOutcome.Rejected(var reason, String message) ->
-                    respondWithError(reason == TransactionOutcome.Reason.INVALID ? 400 : 503, "", message);
+                    respondWithError(
+                            reason == TransactionOutcome.Reason.INVALID ? 400 : 503, "", message);
             case TransactionOutcome.Unknown(String message) ->
-                    respondWithError(503, "", "The outcome is unknown; retry the request: " + message);
+                    respondWithError(
+                            503, "", "The outcome is unknown; retry the request: " + message);
         }
     }
 }

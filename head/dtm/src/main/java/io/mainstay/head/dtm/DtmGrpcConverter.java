@@ -27,7 +27,9 @@ final class DtmGrpcConverter {
         json.put("gid", message.string(1));
         json.put("trans_type", message.string(2));
         json.put("custom_data", message.string(4));
-        json.put("bin_payloads", message.repeatedBytes(5).stream().map(DtmGrpcConverter::base64).toList());
+        json.put(
+                "bin_payloads",
+                message.repeatedBytes(5).stream().map(DtmGrpcConverter::base64).toList());
         json.put("query_prepared", message.string(6));
         if (!message.string(7).isEmpty()) {
             json.put(
@@ -65,7 +67,14 @@ final class DtmGrpcConverter {
 
     /// Converts a `DtmTopicRequest` to JSON: 1 topic | 2 address | 3 remark.
     static byte[] topic(ProtobufMessage message) throws InvalidDtmRequestException {
-        return bytes(Map.of("topic", message.string(1), "url", message.string(2), "remark", message.string(3)));
+        return bytes(
+                Map.of(
+                        "topic",
+                        message.string(1),
+                        "url",
+                        message.string(2),
+                        "remark",
+                        message.string(3)));
     }
 
     private static String base64(byte[] bytes) {

@@ -16,7 +16,9 @@ import java.util.function.Function;
 ///
 /// @param encoder encodes the response message
 record DtmGrpcExchange(
-        HttpServerRequest request, ClientPrincipal principal, Function<Map<String, Object>, Buffer> encoder)
+        HttpServerRequest request,
+        ClientPrincipal principal,
+        Function<Map<String, Object>, Buffer> encoder)
         implements DtmExchange {
 
     static final int INVALID_ARGUMENT = 3;

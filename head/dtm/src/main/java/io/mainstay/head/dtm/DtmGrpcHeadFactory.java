@@ -50,9 +50,11 @@ public final class DtmGrpcHeadFactory implements HeadFactory {
     @Override
     public Head start(HeadContext context) throws IOException {
         Messaging messaging = context.services().get(Messaging.class);
-        GlobalTransactionCoordinator transactions = context.services().get(GlobalTransactionCoordinator.class);
+        GlobalTransactionCoordinator transactions =
+                context.services().get(GlobalTransactionCoordinator.class);
         QueueBranchAuthorizer authorizer =
-                new QueueBranchAuthorizer(context.authenticator(), () -> messaging.topology().view());
+                new QueueBranchAuthorizer(
+                        context.authenticator(), () -> messaging.topology().view());
         int port = PORT.port(context.settings());
         HttpServerOptions options =
                 new HttpServerOptions()

@@ -2,8 +2,8 @@ package io.mainstay.head.dtm;
 
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.ClientPrincipal;
-import io.mainstay.head.web.HttpResponses;
 import io.mainstay.head.web.HttpAuthGate;
+import io.mainstay.head.web.HttpResponses;
 import io.mainstay.head.web.RequestBodyReader;
 import io.mainstay.registry.api.InstanceKey;
 import io.vertx.core.Handler;
@@ -38,7 +38,11 @@ final class DtmGrpcRouter implements Handler<HttpServerRequest> {
     private final HttpAuthGate gate;
     private final int maxBytes;
 
-    DtmGrpcRouter(DtmTransactionHandler handler, MessageTopicCalls topics, Authenticator authenticator, int maxBytes) {
+    DtmGrpcRouter(
+            DtmTransactionHandler handler,
+            MessageTopicCalls topics,
+            Authenticator authenticator,
+            int maxBytes) {
         this.methods =
                 Map.of(
                         "NewGid",
@@ -84,7 +88,8 @@ final class DtmGrpcRouter implements Handler<HttpServerRequest> {
         this.maxBytes = maxBytes;
     }
 
-    private static Method withEmptyResponse(DtmTransactionHandler.Operation call, RequestDecoder decoder) {
+    private static Method withEmptyResponse(
+            DtmTransactionHandler.Operation call, RequestDecoder decoder) {
         return new Method(DtmRoute.Permission.USE, call, decoder, _ -> Buffer.buffer());
     }
 
@@ -98,7 +103,8 @@ final class DtmGrpcRouter implements Handler<HttpServerRequest> {
         Method method =
                 path.startsWith(SERVICE) ? methods.get(path.substring(SERVICE.length())) : null;
         if (method == null) {
-            DtmGrpcExchange.sendError(request, DtmGrpcExchange.UNIMPLEMENTED, "Unknown method " + path);
+            DtmGrpcExchange.sendError(
+                    request, DtmGrpcExchange.UNIMPLEMENTED, "Unknown method " + path);
         } else {
             gate.authenticate(request, principal -> dispatch(request, method, principal));
         }
@@ -110,7 +116,8 @@ final class DtmGrpcRouter implements Handler<HttpServerRequest> {
             DtmGrpcExchange.sendError(
                     request,
                     DtmGrpcExchange.PERMISSION_DENIED,
-                    "User '%s' is not authorized to call %s".formatted(principal.displayName(), request.path()));
+                    "User '%s' is not authorized to call %s"
+                            .formatted(principal.displayName(), request.path()));
             return;
         }
         DtmGrpcExchange exchange = new DtmGrpcExchange(request, principal, method.encoder());
@@ -129,7 +136,8 @@ final class DtmGrpcRouter implements Handler<HttpServerRequest> {
     private static ProtobufMessage message(byte[] body) throws InvalidDtmRequestException {
         ByteBuffer in = ByteBuffer.wrap(body);
         if (in.remaining() < PREFIX_BYTES || in.get() != 0 || in.getInt() != in.remaining()) {
-            throw new InvalidDtmRequestException("The request must contain exactly one uncompressed message");
+            throw new InvalidDtmRequestException(
+                    "The request must contain exactly one uncompressed message");
         }
         return ProtobufMessage.read(in.slice());
     }

@@ -58,7 +58,8 @@ public final class DtmHeadFactory implements HeadFactory {
                         new CachingHostResolver(vertx, context.platform().clock()));
         context.resources().accept(branches);
         BranchCaller http = stopOnShutdown(context, branches);
-        GlobalTransactionCoordinator transactions = context.services().get(GlobalTransactionCoordinator.class);
+        GlobalTransactionCoordinator transactions =
+                context.services().get(GlobalTransactionCoordinator.class);
         for (String scheme :
                 List.of(
                         "http",
@@ -70,12 +71,14 @@ public final class DtmHeadFactory implements HeadFactory {
                         "grpc")) {
             transactions.registerCaller(scheme, http);
         }
-        QueueBranchCaller queues = new QueueBranchCaller(vertx, context.services().get(Messaging.class));
+        QueueBranchCaller queues =
+                new QueueBranchCaller(vertx, context.services().get(Messaging.class));
         context.resources().accept(queues);
         BranchCaller messages = stopOnShutdown(context, queues);
         transactions.registerCaller(QueueAddress.SCHEME, messages);
         transactions.registerCaller(QueueAddress.MESSAGE_SCHEME, messages);
-        context.services().register(HalfMessageStore.class, new HalfMessageTransactions(transactions));
+        context.services()
+                .register(HalfMessageStore.class, new HalfMessageTransactions(transactions));
     }
 
     /// Parts are closed in reverse order, so the result is closed before `caller`.
@@ -97,12 +100,14 @@ public final class DtmHeadFactory implements HeadFactory {
 
     @Override
     public Head start(HeadContext context) throws IOException {
-        GlobalTransactionCoordinator transactions = context.services().get(GlobalTransactionCoordinator.class);
+        GlobalTransactionCoordinator transactions =
+                context.services().get(GlobalTransactionCoordinator.class);
         NodeStatus node = context.services().get(NodeStatus.class);
         List<DtmRoute> routes = new ArrayList<>();
         Messaging messaging = context.services().get(Messaging.class);
         QueueBranchAuthorizer authorizer =
-                new QueueBranchAuthorizer(context.authenticator(), () -> messaging.topology().view());
+                new QueueBranchAuthorizer(
+                        context.authenticator(), () -> messaging.topology().view());
         DtmTransactionHandler handler = new DtmTransactionHandler(transactions, authorizer);
         routes.addAll(
                 new DtmCalls(transactions, handler, context.node().version(), node::metrics)

@@ -1,8 +1,8 @@
 package io.mainstay.head.dtm;
 
 import io.mainstay.head.base.ClientPrincipal;
-import io.mainstay.head.web.RequestBodyReader;
 import io.mainstay.head.web.JsonResponses;
+import io.mainstay.head.web.RequestBodyReader;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /// A dtm HTTP request that has been routed and authorized. Confined to the connection's event loop.
-record DtmHttpExchange(HttpServerRequest http, ClientPrincipal principal, int maxBytes) implements DtmExchange {
+record DtmHttpExchange(HttpServerRequest http, ClientPrincipal principal, int maxBytes)
+        implements DtmExchange {
 
     interface BodyCall {
         void run(byte[] body) throws InvalidDtmRequestException;
@@ -53,7 +54,8 @@ record DtmHttpExchange(HttpServerRequest http, ClientPrincipal principal, int ma
         } catch (NumberFormatException notANumber) {
             // Rejected below, like a number out of range.
         }
-        throw new InvalidDtmRequestException("%s is '%s', allowed: 0 to %d".formatted(name, text, max));
+        throw new InvalidDtmRequestException(
+                "%s is '%s', allowed: 0 to %d".formatted(name, text, max));
     }
 
     @Override

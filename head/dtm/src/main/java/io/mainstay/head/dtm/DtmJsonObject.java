@@ -37,7 +37,8 @@ record DtmJsonObject(ObjectNode object) {
                 : parse(label, json.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static DtmJsonObject of(String label, @Nullable JsonNode node) throws InvalidDtmRequestException {
+    private static DtmJsonObject of(String label, @Nullable JsonNode node)
+            throws InvalidDtmRequestException {
         if (node instanceof ObjectNode object) {
             return new DtmJsonObject(object);
         }
@@ -49,9 +50,11 @@ record DtmJsonObject(ObjectNode object) {
         return value == null || value.isNull() ? null : value;
     }
 
-    private static InvalidDtmRequestException invalidField(String name, JsonNode value, String allowed) {
+    private static InvalidDtmRequestException invalidField(
+            String name, JsonNode value, String allowed) {
         String shown = value.isValueNode() ? value.toString() : value.getNodeType().toString();
-        return new InvalidDtmRequestException("%s is %s, expected %s".formatted(name, shown, allowed));
+        return new InvalidDtmRequestException(
+                "%s is %s, expected %s".formatted(name, shown, allowed));
     }
 
     static String base64(String text) {
@@ -62,7 +65,8 @@ record DtmJsonObject(ObjectNode object) {
         try {
             return Base64.getDecoder().decode(base64);
         } catch (IllegalArgumentException malformed) {
-            throw new InvalidDtmRequestException("%s is not valid base64: %s".formatted(name, malformed.getMessage()));
+            throw new InvalidDtmRequestException(
+                    "%s is not valid base64: %s".formatted(name, malformed.getMessage()));
         }
     }
 
@@ -178,7 +182,8 @@ record DtmJsonObject(ObjectNode object) {
     }
 
     /// Reads the predecessors of each step, such as `{"2": [0, 1]}`.
-    SortedMap<Integer, List<Integer>> orders(String name, int stepCount) throws InvalidDtmRequestException {
+    SortedMap<Integer, List<Integer>> orders(String name, int stepCount)
+            throws InvalidDtmRequestException {
         SortedMap<Integer, List<Integer>> orders = new TreeMap<>();
         JsonNode value = field(name);
         if (value == null) {
@@ -195,7 +200,8 @@ record DtmJsonObject(ObjectNode object) {
         return orders;
     }
 
-    private static int stepIndex(String name, String text, int stepCount) throws InvalidDtmRequestException {
+    private static int stepIndex(String name, String text, int stepCount)
+            throws InvalidDtmRequestException {
         try {
             int index = Integer.parseInt(text);
             if (index >= 0 && index < stepCount) {
@@ -205,6 +211,7 @@ record DtmJsonObject(ObjectNode object) {
             // Rejected below, like a number out of range.
         }
         throw new InvalidDtmRequestException(
-                "%s refers to step %s, but the steps are numbered 0 to %d".formatted(name, text, stepCount - 1));
+                "%s refers to step %s, but the steps are numbered 0 to %d"
+                        .formatted(name, text, stepCount - 1));
     }
 }

@@ -1,9 +1,9 @@
 package io.mainstay.head.dtm;
 
-import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.BranchLeg;
-import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.BranchOperation;
+import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionStatus;
 
 import org.jspecify.annotations.Nullable;

@@ -6,9 +6,9 @@ import io.mainstay.head.dtm.DtmRoute.Permission;
 import io.mainstay.platform.Clock;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.Position;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -82,7 +82,8 @@ final class DtmQueryCalls {
             return new Position(
                     Long.parseLong(text.substring(0, Math.max(0, dash))), text.substring(dash + 1));
         } catch (NumberFormatException malformed) {
-            throw new InvalidDtmRequestException("Invalid position: use next_position from an earlier response");
+            throw new InvalidDtmRequestException(
+                    "Invalid position: use next_position from an earlier response");
         }
     }
 
@@ -98,7 +99,9 @@ final class DtmQueryCalls {
                         each -> each.isStalled() && each.dueMs() > afterMs,
                         Position.START,
                         limit + 1);
-        OperatorRequest retry = new OperatorRequest(OperatorAction.RETRY, "", request.principal().displayName(), "");
+        OperatorRequest retry =
+                new OperatorRequest(
+                        OperatorAction.RETRY, "", request.principal().displayName(), "");
         int count = Math.min(limit, stalled.size());
         for (GlobalTransaction each : stalled.subList(0, count)) {
             transactions.operate(each.gid(), retry, _ -> {});

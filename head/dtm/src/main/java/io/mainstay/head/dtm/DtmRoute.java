@@ -7,7 +7,8 @@ import io.vertx.core.http.HttpMethod;
 /// One route of dtm's HTTP API.
 ///
 /// @param path the same as in dtm
-record DtmRoute(HttpMethod method, String path, Permission permission, Call call) implements HttpRoute {
+record DtmRoute(HttpMethod method, String path, Permission permission, Call call)
+        implements HttpRoute {
 
     interface Call {
         void run(DtmHttpExchange request) throws InvalidDtmRequestException;

@@ -2,8 +2,8 @@ package io.mainstay.head.dtm;
 
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.ClientPrincipal;
-import io.mainstay.head.web.HttpAuthGate;
 import io.mainstay.head.web.HostHeaderCheck;
+import io.mainstay.head.web.HttpAuthGate;
 import io.mainstay.head.web.PathSegments;
 import io.mainstay.head.web.RouteTable;
 import io.mainstay.head.web.RouteTable.Match;
@@ -56,7 +56,11 @@ final class DtmRouter implements Handler<HttpServerRequest> {
                             + hosts.describeAllowedHosts());
         } else if (request.headers().contains("Origin")) {
             // Reject browsers: clients are services, and some GET routes change state.
-            DtmHttpExchange.result(request, 403, "", "Browser requests (with an Origin header) are not allowed on this port");
+            DtmHttpExchange.result(
+                    request,
+                    403,
+                    "",
+                    "Browser requests (with an Origin header) are not allowed on this port");
         } else if (found == null) {
             respondNoRoute(request, parts);
         } else if (found.route().permission() == DtmRoute.Permission.NONE) {
@@ -105,7 +109,8 @@ final class DtmRouter implements Handler<HttpServerRequest> {
             DtmHttpExchange.result(request, 404, "", "Route not found: " + request.path());
         } else {
             request.response().putHeader("Allow", methods);
-            DtmHttpExchange.result(request, 405, "", request.method() + " is not allowed for this route");
+            DtmHttpExchange.result(
+                    request, 405, "", request.method() + " is not allowed for this route");
         }
     }
 }

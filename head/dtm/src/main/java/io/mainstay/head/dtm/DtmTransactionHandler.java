@@ -1,10 +1,10 @@
 package io.mainstay.head.dtm;
 
-import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionStatus;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +27,8 @@ final class DtmTransactionHandler {
     private final QueueBranchAuthorizer authorizer;
     private final DtmWorkflowHandler workflows;
 
-    DtmTransactionHandler(GlobalTransactionCoordinator transactions, QueueBranchAuthorizer authorizer) {
+    DtmTransactionHandler(
+            GlobalTransactionCoordinator transactions, QueueBranchAuthorizer authorizer) {
         this.transactions = transactions;
         this.authorizer = authorizer;
         this.workflows = new DtmWorkflowHandler(transactions);
@@ -48,18 +49,21 @@ final class DtmTransactionHandler {
         exchange.respond(Map.of("gid", transactions.newGid(), DtmExchange.RESULT, "SUCCESS"));
     }
 
-    private DtmTransactionRequest read(DtmExchange exchange, byte[] json) throws InvalidDtmRequestException {
+    private DtmTransactionRequest read(DtmExchange exchange, byte[] json)
+            throws InvalidDtmRequestException {
         return read(exchange, DtmJsonObject.parse("The request body", json));
     }
 
-    private DtmTransactionRequest read(DtmExchange exchange, DtmJsonObject fields) throws InvalidDtmRequestException {
+    private DtmTransactionRequest read(DtmExchange exchange, DtmJsonObject fields)
+            throws InvalidDtmRequestException {
         DtmTransactionRequest request =
                 DtmTransactionRequest.read(
                         fields,
                         transactions.defaultPolicy(),
                         exchange.principal().name(),
                         exchange.protocol());
-        authorizer.check(exchange.principal(), request.draft().checkTarget(), request.draft().branches());
+        authorizer.check(
+                exchange.principal(), request.draft().checkTarget(), request.draft().branches());
         return request;
     }
 
@@ -100,19 +104,24 @@ final class DtmTransactionHandler {
         transactions.submit(
                 request.draft(),
                 request.options(),
-                exchange.onLoop(outcome -> exchange.onOutcome(outcome, _ -> onSubmitted(exchange, request))));
+                exchange.onLoop(
+                        outcome ->
+                                exchange.onOutcome(outcome, _ -> onSubmitted(exchange, request))));
     }
 
     private void onSubmitted(DtmExchange exchange, DtmTransactionRequest request) {
         if (request.waitsForResult()) {
             transactions.await(
-                    request.draft().gid(), MAX_WAIT, exchange.onLoop(current -> respondWithResult(exchange, current)));
+                    request.draft().gid(),
+                    MAX_WAIT,
+                    exchange.onLoop(current -> respondWithResult(exchange, current)));
         } else {
             exchange.succeed();
         }
     }
 
-    private static void respondWithResult(DtmExchange exchange, Optional<GlobalTransaction> current) {
+    private static void respondWithResult(
+            DtmExchange exchange, Optional<GlobalTransaction> current) {
         if (current.isEmpty() || current.get().status() == TransactionStatus.SUCCEEDED) {
             exchange.succeed();
         } else if (current.get().status() == TransactionStatus.FAILED) {
@@ -151,7 +160,9 @@ final class DtmTransactionHandler {
                             if (current.isEmpty() || current.get().hasEnded()) {
                                 exchange.succeed();
                             } else {
-                                exchange.ongoing("The transaction is still in progress: " + current.get().problem());
+                                exchange.ongoing(
+                                        "The transaction is still in progress: "
+                                                + current.get().problem());
                             }
                         }));
     }

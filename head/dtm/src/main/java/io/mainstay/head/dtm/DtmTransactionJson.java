@@ -1,10 +1,10 @@
 package io.mainstay.head.dtm;
 
-import io.mainstay.transactions.api.TransactionBranch;
-import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.BranchLeg;
-import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.BranchOperation;
+import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionStatus;
 
 import java.time.Instant;
@@ -27,7 +27,10 @@ final class DtmTransactionJson {
         fields.put("gid", transaction.gid());
         fields.put("trans_type", DtmNames.of(transaction.mode()));
         fields.put("status", DtmNames.of(transaction.status()));
-        putIfNotEmpty(fields, "query_prepared", BranchProtocol.toClientAddress(transaction.check().target()));
+        putIfNotEmpty(
+                fields,
+                "query_prepared",
+                BranchProtocol.toClientAddress(transaction.check().target()));
         fields.put("protocol", protocol(transaction).dtmName());
         if (transaction.status() == TransactionStatus.SUCCEEDED) {
             fields.put("finish_time", time(transaction.changedMs()));
@@ -35,7 +38,10 @@ final class DtmTransactionJson {
         if (transaction.status() == TransactionStatus.FAILED) {
             fields.put("rollback_time", time(transaction.changedMs()));
         }
-        putIfNotEmpty(fields, transaction.status() == TransactionStatus.SUCCEEDED ? "result" : "rollback_reason", transaction.reason());
+        putIfNotEmpty(
+                fields,
+                transaction.status() == TransactionStatus.SUCCEEDED ? "result" : "rollback_reason",
+                transaction.reason());
         putIfNotEmpty(fields, "custom_data", transaction.note());
         if (transaction.dueMs() != Long.MAX_VALUE) {
             fields.put("next_cron_time", time(transaction.dueMs()));
@@ -70,20 +76,29 @@ final class DtmTransactionJson {
                 continue;
             }
             if (transaction.mode() != TransactionMode.MESSAGE) {
-                rows.add(row(transaction, branch, branch.backward(), transaction.mode().backward()));
+                rows.add(
+                        row(transaction, branch, branch.backward(), transaction.mode().backward()));
             }
             rows.add(row(transaction, branch, branch.forward(), transaction.mode().forward()));
         }
         return rows;
     }
 
-    private static Map<String, Object> row(GlobalTransaction transaction, TransactionBranch branch, BranchLeg leg, BranchOperation op) {
+    private static Map<String, Object> row(
+            GlobalTransaction transaction,
+            TransactionBranch branch,
+            BranchLeg leg,
+            BranchOperation op) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("create_time", time(transaction.createdMs()));
         fields.put("gid", transaction.gid());
         putIfNotEmpty(fields, "url", BranchProtocol.toClientAddress(leg.target()));
-        boolean isBase64 = BranchProtocol.ofAddress(branch.forward().target()) == BranchProtocol.GRPC;
-        putIfNotEmpty(fields, "bin_data", isBase64 ? branch.payload() : DtmJsonObject.base64(branch.payload()));
+        boolean isBase64 =
+                BranchProtocol.ofAddress(branch.forward().target()) == BranchProtocol.GRPC;
+        putIfNotEmpty(
+                fields,
+                "bin_data",
+                isBase64 ? branch.payload() : DtmJsonObject.base64(branch.payload()));
         fields.put("branch_id", branch.id());
         fields.put("op", DtmNames.of(op));
         fields.put("status", DtmNames.of(leg));

@@ -1,10 +1,10 @@
 package io.mainstay.head.dtm;
 
+import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.SubmitOptions;
 import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
-import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.TransactionMode;
-import io.mainstay.transactions.api.SubmitOptions;
 import io.mainstay.transactions.api.TransactionPolicy;
 
 import java.nio.charset.StandardCharsets;
@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
 /// A transaction request, parsed from dtm's JSON format. dtm gives times in seconds.
 ///
 /// @param waitsForResult whether the client wants the response only after the transaction has ended
-record DtmTransactionRequest(TransactionDraft draft, SubmitOptions options, boolean waitsForResult) {
+record DtmTransactionRequest(
+        TransactionDraft draft, SubmitOptions options, boolean waitsForResult) {
 
     private static final long MAX_SECONDS = 365L * 86_400;
     private static final int MAX_RETRY_LIMIT = 1_000_000;
@@ -31,7 +32,11 @@ record DtmTransactionRequest(TransactionDraft draft, SubmitOptions options, bool
 
     /// @param defaults the policy for fields that the request omits
     /// @param defaultProtocol used for branches if the request specifies no protocol
-    static DtmTransactionRequest read(DtmJsonObject fields, TransactionPolicy defaults, String user, BranchProtocol defaultProtocol)
+    static DtmTransactionRequest read(
+            DtmJsonObject fields,
+            TransactionPolicy defaults,
+            String user,
+            BranchProtocol defaultProtocol)
             throws InvalidDtmRequestException {
         String type = fields.string("trans_type");
         TransactionMode mode = DtmNames.mode(type);
@@ -52,16 +57,24 @@ record DtmTransactionRequest(TransactionDraft draft, SubmitOptions options, bool
                         protocol.toStoredAddress(fields.string("query_prepared")),
                         fields.string("custom_data"),
                         user,
-                        mode.hasRegisteredBranches() ? List.of() : branches(fields, custom, mode, protocol));
+                        mode.hasRegisteredBranches()
+                                ? List.of()
+                                : branches(fields, custom, mode, protocol));
         SubmitOptions options =
                 new SubmitOptions(
-                        secondsAsMs(fields, "request_timeout", 0) > 0, secondsAsMs(fields, "retry_interval", 0) > 0);
+                        secondsAsMs(fields, "request_timeout", 0) > 0,
+                        secondsAsMs(fields, "retry_interval", 0) > 0);
         return new DtmTransactionRequest(draft, options, fields.flag("wait_result"));
     }
 
-    private static TransactionPolicy policy(DtmJsonObject fields, DtmJsonObject custom, TransactionMode mode, TransactionPolicy defaults)
+    private static TransactionPolicy policy(
+            DtmJsonObject fields,
+            DtmJsonObject custom,
+            TransactionMode mode,
+            TransactionPolicy defaults)
             throws InvalidDtmRequestException {
-        TransactionPolicy base = mode == TransactionMode.SAGA ? defaults.withoutTimeout() : defaults;
+        TransactionPolicy base =
+                mode == TransactionMode.SAGA ? defaults.withoutTimeout() : defaults;
         long retryMs = secondsAsMs(fields, "retry_interval", base.retryMs());
         // By default a workflow is resumed after one retry interval.
         long timeoutMs = mode == TransactionMode.WORKFLOW ? retryMs : base.timeoutMs();
@@ -87,7 +100,8 @@ record DtmTransactionRequest(TransactionDraft draft, SubmitOptions options, bool
         return (int) Math.max(0, limit - used);
     }
 
-    private static SortedMap<String, String> headers(DtmJsonObject fields) throws InvalidDtmRequestException {
+    private static SortedMap<String, String> headers(DtmJsonObject fields)
+            throws InvalidDtmRequestException {
         SortedMap<String, String> headers = fields.stringMap("branch_headers");
         for (var header : headers.entrySet()) {
             if (!HEADER_NAME.test(header.getKey()) || !HEADER_VALUE.test(header.getValue())) {
@@ -99,13 +113,17 @@ record DtmTransactionRequest(TransactionDraft draft, SubmitOptions options, bool
         return headers;
     }
 
-    private static long secondsAsMs(DtmJsonObject fields, String name, long defaultMs) throws InvalidDtmRequestException {
+    private static long secondsAsMs(DtmJsonObject fields, String name, long defaultMs)
+            throws InvalidDtmRequestException {
         long seconds = fields.number(name, MAX_SECONDS);
         return seconds == 0 ? defaultMs : seconds * 1_000;
     }
 
     private static List<TransactionBranch> branches(
-            DtmJsonObject fields, DtmJsonObject custom, TransactionMode mode, BranchProtocol protocol)
+            DtmJsonObject fields,
+            DtmJsonObject custom,
+            TransactionMode mode,
+            BranchProtocol protocol)
             throws InvalidDtmRequestException {
         List<DtmJsonObject> steps = fields.objects("steps");
         List<byte[]> payloads = payloads(fields);
@@ -150,8 +168,12 @@ record DtmTransactionRequest(TransactionDraft draft, SubmitOptions options, bool
     }
 
     /// Parses a branch registration, which is a flat map of strings.
-    static TransactionBranch branch(DtmJsonObject fields, TransactionMode mode, BranchProtocol protocol) throws InvalidDtmRequestException {
-        String forward = protocol.toStoredAddress(fields.string(mode == TransactionMode.XA ? "url" : "confirm"));
+    static TransactionBranch branch(
+            DtmJsonObject fields, TransactionMode mode, BranchProtocol protocol)
+            throws InvalidDtmRequestException {
+        String forward =
+                protocol.toStoredAddress(
+                        fields.string(mode == TransactionMode.XA ? "url" : "confirm"));
         byte[] payload =
                 fields.has("bin_data")
                         ? DtmJsonObject.bytes("bin_data", fields.string("bin_data"))
@@ -161,6 +183,8 @@ record DtmTransactionRequest(TransactionDraft draft, SubmitOptions options, bool
                 BranchProtocol.toStoredPayload(forward, payload),
                 List.of(),
                 BranchLeg.to(forward),
-                BranchLeg.to(protocol.toStoredAddress(fields.string(mode == TransactionMode.XA ? "url" : "cancel"))));
+                BranchLeg.to(
+                        protocol.toStoredAddress(
+                                fields.string(mode == TransactionMode.XA ? "url" : "cancel"))));
     }
 }

@@ -1,10 +1,10 @@
 package io.mainstay.head.dtm;
 
+import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
-import io.mainstay.transactions.api.GlobalTransaction;
-import io.mainstay.transactions.api.BranchLeg;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -42,7 +42,11 @@ final class DtmWorkflowHandler {
                 draft,
                 exchange.onLoop(
                         outcome ->
-                                exchange.onOutcome(outcome, done -> respondWithProgress(exchange, done.transaction()))));
+                                exchange.onOutcome(
+                                        outcome,
+                                        done ->
+                                                respondWithProgress(
+                                                        exchange, done.transaction()))));
     }
 
     private static void respondWithProgress(DtmExchange exchange, GlobalTransaction workflow) {

@@ -32,7 +32,8 @@ final class GrpcBranchCodec implements BranchCodec {
     static final int ABORTED = 10;
 
     @Override
-    public Buffer encodeRequest(BranchCall call, URI uri, RequestOptions request) throws InvalidDtmRequestException {
+    public Buffer encodeRequest(BranchCall call, URI uri, RequestOptions request)
+            throws InvalidDtmRequestException {
         BranchInvocation invocation = BranchInvocation.of(call);
         request.setMethod(HttpMethod.POST)
                 .setURI(BranchCodec.path(uri))
@@ -45,7 +46,9 @@ final class GrpcBranchCodec implements BranchCodec {
                 .putHeader("dtm-dtm", "");
         Buffer payload =
                 call.mode() == TransactionMode.WORKFLOW
-                        ? ProtobufMessage.Writer.message().bytes(1, invocation.payload().getBytes()).buffer()
+                        ? ProtobufMessage.Writer.message()
+                                .bytes(1, invocation.payload().getBytes())
+                                .buffer()
                         : invocation.payload();
         return frame(payload);
     }
@@ -81,7 +84,8 @@ final class GrpcBranchCodec implements BranchCodec {
     /// @param message percent-encoded; `null` if absent
     static CallResult toResult(int httpStatus, @Nullable String status, @Nullable String message) {
         if (status == null) {
-            return CallResult.unknown("responded with HTTP %d and no gRPC status".formatted(httpStatus));
+            return CallResult.unknown(
+                    "responded with HTTP %d and no gRPC status".formatted(httpStatus));
         }
         String detail = message == null ? "" : percentDecode(message);
         String problem = "responded with gRPC status %s %s".formatted(status, detail).strip();

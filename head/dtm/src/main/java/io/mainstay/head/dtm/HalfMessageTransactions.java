@@ -4,12 +4,12 @@ import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.HalfMessageStore;
 import io.mainstay.messaging.message.FieldTableException;
 import io.mainstay.messaging.message.MessageProperties;
+import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
-import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionOutcome;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,8 @@ import java.util.function.Consumer;
 
 /// Stores the half messages of AMQP clients as transactions with one branch. The payload is
 /// `properties.body`, both parts in base64. The half message's id is the gid.
-record HalfMessageTransactions(GlobalTransactionCoordinator transactions) implements HalfMessageStore {
+record HalfMessageTransactions(GlobalTransactionCoordinator transactions)
+        implements HalfMessageStore {
 
     private static final String BRANCH = "01";
 
@@ -81,7 +82,8 @@ record HalfMessageTransactions(GlobalTransactionCoordinator transactions) implem
                     null);
         } catch (FieldTableException malformed) {
             throw new IllegalArgumentException(
-                    "the payload is not an encoded AMQP message: " + malformed.getMessage(), malformed);
+                    "the payload is not an encoded AMQP message: " + malformed.getMessage(),
+                    malformed);
         }
     }
 
@@ -105,7 +107,14 @@ record HalfMessageTransactions(GlobalTransactionCoordinator transactions) implem
             return;
         }
         transactions.submit(
-                new TransactionDraft(id, TransactionMode.MESSAGE, transactions.defaultPolicy(), "", "", "", List.of()),
+                new TransactionDraft(
+                        id,
+                        TransactionMode.MESSAGE,
+                        transactions.defaultPolicy(),
+                        "",
+                        "",
+                        "",
+                        List.of()),
                 decided);
     }
 }

@@ -56,7 +56,11 @@ final class HttpBranchCaller implements BranchCaller, AutoCloseable {
     /// Uses HTTP/2 without TLS.
     private final HttpClientAgent grpc;
 
-    HttpBranchCaller(Vertx vertx, OutboundConnectPolicy rule, BranchLoadBalancer balancer, CachingHostResolver resolver) {
+    HttpBranchCaller(
+            Vertx vertx,
+            OutboundConnectPolicy rule,
+            BranchLoadBalancer balancer,
+            CachingHostResolver resolver) {
         this.vertx = vertx;
         this.rule = rule;
         this.balancer = balancer;
@@ -86,18 +90,21 @@ final class HttpBranchCaller implements BranchCaller, AutoCloseable {
             }
             return BranchProtocol.ofAddress(target) == BranchProtocol.GRPC
                             && !METHOD.test(String.valueOf(uri.getPath()))
-                    ? Optional.of(target + " has no gRPC method; use an address such as grpc://host:port/shop.Stock/Take")
+                    ? Optional.of(
+                            target
+                                    + " has no gRPC method; use an address such as grpc://host:port/shop.Stock/Take")
                     : Optional.empty();
         } catch (URISyntaxException malformed) {
-            return Optional.of(
-                    "Invalid address %s: %s".formatted(target, malformed.getReason()));
+            return Optional.of("Invalid address %s: %s".formatted(target, malformed.getReason()));
         }
     }
 
     /// Returns the URL to request, without the protocol prefix.
     private static String httpAddress(String target) {
         String address = BranchProtocol.toClientAddress(target);
-        return BranchProtocol.ofAddress(target) == BranchProtocol.GRPC ? "http://" + address : address;
+        return BranchProtocol.ofAddress(target) == BranchProtocol.GRPC
+                ? "http://" + address
+                : address;
     }
 
     @Override
@@ -109,7 +116,8 @@ final class HttpBranchCaller implements BranchCaller, AutoCloseable {
             String service = end < 0 ? rest : rest.substring(0, end);
             Optional<String> instance = balancer.next(service);
             if (instance.isEmpty()) {
-                done.accept(CallResult.unknown("no instance of service %s is up".formatted(service)));
+                done.accept(
+                        CallResult.unknown("no instance of service %s is up".formatted(service)));
                 return;
             }
             target = instance.get() + (end < 0 ? "" : rest.substring(end));
@@ -120,8 +128,7 @@ final class HttpBranchCaller implements BranchCaller, AutoCloseable {
             uri = uriCache.parse(target);
             authority = UriAuthority.of(uri);
         } catch (URISyntaxException malformed) {
-            done.accept(
-                    CallResult.unknown("invalid address: " + malformed.getMessage()));
+            done.accept(CallResult.unknown("invalid address: " + malformed.getMessage()));
             return;
         }
         AtomicBoolean isCompleted = new AtomicBoolean();
@@ -132,7 +139,11 @@ final class HttpBranchCaller implements BranchCaller, AutoCloseable {
                     }
                 };
         resolver.resolve(authority.host())
-                .onFailure(_ -> once.accept(CallResult.unknown(authority.host() + " cannot be resolved")))
+                .onFailure(
+                        _ ->
+                                once.accept(
+                                        CallResult.unknown(
+                                                authority.host() + " cannot be resolved")))
                 .onSuccess(address -> call(call, uri, authority, address, once));
     }
 
@@ -141,8 +152,13 @@ final class HttpBranchCaller implements BranchCaller, AutoCloseable {
     }
 
     private void call(
-            BranchCall call, URI uri, UriAuthority authority, InetAddress address, Consumer<CallResult> done) {
-        Optional<String> problem = rule.rejectionReason(authority.host(), address, authority.port());
+            BranchCall call,
+            URI uri,
+            UriAuthority authority,
+            InetAddress address,
+            Consumer<CallResult> done) {
+        Optional<String> problem =
+                rule.rejectionReason(authority.host(), address, authority.port());
         if (problem.isPresent()) {
             done.accept(CallResult.unknown(problem.get()));
             return;
@@ -168,7 +184,8 @@ final class HttpBranchCaller implements BranchCaller, AutoCloseable {
                     "Authorization",
                     "Basic "
                             + Base64.getEncoder()
-                                    .encodeToString(authority.user().getBytes(StandardCharsets.UTF_8)));
+                                    .encodeToString(
+                                            authority.user().getBytes(StandardCharsets.UTF_8)));
         }
         call.headers().forEach(options::putHeader);
         Supplier<Future<CallResult>> exchange =
@@ -205,7 +222,9 @@ final class HttpBranchCaller implements BranchCaller, AutoCloseable {
                                         new TimeoutFailure(
                                                 "no response within %d ms"
                                                         .formatted(call.requestMs()))));
-        return request.send(body).compose(codec::decodeResponse).onComplete(_ -> vertx.cancelTimer(timer));
+        return request.send(body)
+                .compose(codec::decodeResponse)
+                .onComplete(_ -> vertx.cancelTimer(timer));
     }
 
     private static final class TimeoutFailure extends RuntimeException {

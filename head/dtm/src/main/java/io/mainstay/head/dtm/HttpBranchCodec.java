@@ -18,10 +18,14 @@ import java.nio.charset.StandardCharsets;
 final class HttpBranchCodec implements BranchCodec {
 
     @Override
-    public Buffer encodeRequest(BranchCall call, URI uri, RequestOptions request) throws InvalidDtmRequestException {
+    public Buffer encodeRequest(BranchCall call, URI uri, RequestOptions request)
+            throws InvalidDtmRequestException {
         BranchInvocation invocation = BranchInvocation.of(call);
         boolean isEmpty = invocation.payload().length() == 0;
-        request.setMethod(isEmpty && call.mode() != TransactionMode.XA ? HttpMethod.GET : HttpMethod.POST)
+        request.setMethod(
+                        isEmpty && call.mode() != TransactionMode.XA
+                                ? HttpMethod.GET
+                                : HttpMethod.POST)
                 .setURI(path(call, invocation.op(), uri))
                 .putHeader("Content-Type", "application/json");
         return invocation.payload();
@@ -42,6 +46,7 @@ final class HttpBranchCodec implements BranchCodec {
 
     @Override
     public Future<CallResult> decodeResponse(HttpClientResponse response) {
-        return BranchResponseBody.read(response).map(text -> HttpResultClassifier.classify(response.statusCode(), text));
+        return BranchResponseBody.read(response)
+                .map(text -> HttpResultClassifier.classify(response.statusCode(), text));
     }
 }

@@ -25,9 +25,11 @@ final class JsonRpcBranchCodec implements BranchCodec {
     static final int ONGOING = -32902;
 
     @Override
-    public Buffer encodeRequest(BranchCall call, URI uri, RequestOptions request) throws InvalidDtmRequestException {
+    public Buffer encodeRequest(BranchCall call, URI uri, RequestOptions request)
+            throws InvalidDtmRequestException {
         BranchInvocation invocation = BranchInvocation.of(call);
-        ObjectNode params = DtmJsonObject.parse("the payload", invocation.payload().toString()).object();
+        ObjectNode params =
+                DtmJsonObject.parse("the payload", invocation.payload().toString()).object();
         params.put("gid", call.gid())
                 .put("trans_type", DtmNames.of(call.mode()))
                 .put("branch_id", call.branch())

@@ -44,13 +44,18 @@ record JsonRpcCalls(Map<String, DtmTransactionHandler.Operation> methods) {
                 sendResponse(
                         request,
                         id,
-                        error(INVALID_REQUEST, "The request must have an id, and jsonrpc must be \"2.0\""));
+                        error(
+                                INVALID_REQUEST,
+                                "The request must have an id, and jsonrpc must be \"2.0\""));
                 return;
             }
             String name = rpc.string("method");
             DtmTransactionHandler.Operation method = methods.get(name);
             if (method == null) {
-                sendResponse(request, id, error(METHOD_NOT_FOUND, "Unknown method '%s'".formatted(name)));
+                sendResponse(
+                        request,
+                        id,
+                        error(METHOD_NOT_FOUND, "Unknown method '%s'".formatted(name)));
                 return;
             }
             method.run(new JsonRpcExchange(request, id), rpc.fields("params").bytes());

@@ -5,11 +5,11 @@ import static io.vertx.core.http.HttpMethod.GET;
 
 import io.mainstay.head.dtm.DtmRoute.Permission;
 import io.mainstay.head.web.PathSegments;
-import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.MessageTopic;
-import io.mainstay.transactions.api.MessageTopics;
 import io.mainstay.transactions.api.MessageTopicOutcome;
+import io.mainstay.transactions.api.MessageTopics;
+import io.mainstay.transactions.api.TransactionBranch;
 
 import tools.jackson.databind.json.JsonMapper;
 
@@ -68,7 +68,8 @@ final class MessageTopicCalls {
 
     void delete(DtmExchange exchange, byte[] json) throws InvalidDtmRequestException {
         topics.delete(
-                required("topic", DtmJsonObject.parse("The request message", json).string("topic")), responder(exchange));
+                required("topic", DtmJsonObject.parse("The request message", json).string("topic")),
+                responder(exchange));
     }
 
     /// Checks permissions at subscription, because later publishers to the topic do not need the
@@ -79,11 +80,14 @@ final class MessageTopicCalls {
         authorizer.check(
                 exchange.principal(),
                 "",
-                List.of(new TransactionBranch("01", "", List.of(), BranchLeg.to(address), BranchLeg.to(""))));
+                List.of(
+                        new TransactionBranch(
+                                "01", "", List.of(), BranchLeg.to(address), BranchLeg.to(""))));
         topics.subscribe(required("topic", topic), address, remark, responder(exchange));
     }
 
-    private void unsubscribe(DtmExchange exchange, String topic, String url) throws InvalidDtmRequestException {
+    private void unsubscribe(DtmExchange exchange, String topic, String url)
+            throws InvalidDtmRequestException {
         topics.unsubscribe(required("topic", topic), address(url), responder(exchange));
     }
 
@@ -100,7 +104,9 @@ final class MessageTopicCalls {
     }
 
     private static String toClientAddress(String address) {
-        return BranchProtocol.ofAddress(address) == BranchProtocol.GRPC ? BranchProtocol.toClientAddress(address) : address;
+        return BranchProtocol.ofAddress(address) == BranchProtocol.GRPC
+                ? BranchProtocol.toClientAddress(address)
+                : address;
     }
 
     private static Consumer<MessageTopicOutcome> responder(DtmExchange exchange) {
@@ -148,7 +154,8 @@ final class MessageTopicCalls {
         request.respond(response);
     }
 
-    private List<MessageTopic> topicsInCategory(DtmHttpExchange request) throws InvalidDtmRequestException {
+    private List<MessageTopic> topicsInCategory(DtmHttpExchange request)
+            throws InvalidDtmRequestException {
         String category = request.query("cat");
         return category.isEmpty() || category.equals(CATEGORY) ? topics.all() : List.of();
     }
@@ -156,7 +163,13 @@ final class MessageTopicCalls {
     private static Map<String, Object> row(MessageTopic topic) {
         List<Map<String, String>> subscribers =
                 topic.subscribers().stream()
-                        .map(each -> Map.of("url", toClientAddress(each.address()), "remark", each.remark()))
+                        .map(
+                                each ->
+                                        Map.of(
+                                                "url",
+                                                toClientAddress(each.address()),
+                                                "remark",
+                                                each.remark()))
                         .toList();
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("cat", CATEGORY);

@@ -42,7 +42,8 @@ final class ProtobufMessage {
                     case WIRE_BYTES -> {
                         long length = varint(in);
                         if (length < 0 || length > in.remaining()) {
-                            throw new InvalidDtmRequestException("The protobuf message is truncated");
+                            throw new InvalidDtmRequestException(
+                                    "The protobuf message is truncated");
                         }
                         fields.bytes
                                 .computeIfAbsent(field, _ -> new ArrayList<>())
@@ -51,7 +52,9 @@ final class ProtobufMessage {
                     }
                     case WIRE_FIXED64 -> in.getLong();
                     case WIRE_FIXED32 -> in.getInt();
-                    default -> throw new InvalidDtmRequestException("The protobuf message has an unsupported wire type");
+                    default ->
+                            throw new InvalidDtmRequestException(
+                                    "The protobuf message has an unsupported wire type");
                 }
             }
         } catch (BufferUnderflowException truncated) {

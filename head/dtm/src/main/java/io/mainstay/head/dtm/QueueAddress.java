@@ -21,12 +21,14 @@ record QueueAddress(String vhost, String exchange, String routingKey) {
     private static final String VHOST = "vhost=";
 
     static boolean isQueueAddress(String target) {
-        return target.startsWith(SCHEME + SCHEME_SEPARATOR) || target.startsWith(MESSAGE_SCHEME + SCHEME_SEPARATOR);
+        return target.startsWith(SCHEME + SCHEME_SEPARATOR)
+                || target.startsWith(MESSAGE_SCHEME + SCHEME_SEPARATOR);
     }
 
     /// @throws IllegalArgumentException with a message for the client, if the address is malformed
     static QueueAddress parse(String target) {
-        String rest = target.substring(target.indexOf(SCHEME_SEPARATOR) + SCHEME_SEPARATOR.length());
+        String rest =
+                target.substring(target.indexOf(SCHEME_SEPARATOR) + SCHEME_SEPARATOR.length());
         int query = rest.indexOf('?');
         String path = query < 0 ? rest : rest.substring(0, query);
         String vhost = query < 0 ? "" : rest.substring(query + 1);

@@ -20,7 +20,8 @@ record QueueBranchAuthorizer(Authenticator users, Supplier<TopologyView> topolog
     private static final String DEFAULT_EXCHANGE = "amq.default";
 
     /// @throws InvalidDtmRequestException if the user lacks a permission
-    void check(ClientPrincipal principal, String checkTarget, List<TransactionBranch> branches) throws InvalidDtmRequestException {
+    void check(ClientPrincipal principal, String checkTarget, List<TransactionBranch> branches)
+            throws InvalidDtmRequestException {
         check(principal, checkTarget);
         for (TransactionBranch branch : branches) {
             check(principal, branch.forward().target());
@@ -40,9 +41,12 @@ record QueueBranchAuthorizer(Authenticator users, Supplier<TopologyView> topolog
         }
         TopologyView view = topology.get();
         boolean isUnrestricted =
-                principal.role() == Role.ADMIN && view.permission(principal.name(), address.vhost()) == null;
+                principal.role() == Role.ADMIN
+                        && view.permission(principal.name(), address.vhost()) == null;
         String exchange = address.exchange().isEmpty() ? DEFAULT_EXCHANGE : address.exchange();
-        if (!isUnrestricted && !view.isPermitted(principal.name(), address.vhost(), Operation.WRITE, exchange)) {
+        if (!isUnrestricted
+                && !view.isPermitted(
+                        principal.name(), address.vhost(), Operation.WRITE, exchange)) {
             throw new InvalidDtmRequestException(
                     "User '%s' is not authorized to publish to exchange '%s' in virtual host '%s'"
                             .formatted(principal.displayName(), exchange, address.vhost()));

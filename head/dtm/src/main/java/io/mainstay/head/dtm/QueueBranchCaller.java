@@ -12,9 +12,9 @@ import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.message.MessageProperties.Property;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchCaller;
+import io.mainstay.transactions.api.BranchOperation;
 import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.CallResult.Kind;
-import io.mainstay.transactions.api.BranchOperation;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 
@@ -124,8 +124,7 @@ final class QueueBranchCaller implements BranchCaller, AutoCloseable {
         if (current == null) {
             current =
                     messaging.openSession(
-                            task -> loop.runOnContext(_ -> task.run()),
-                            "transaction coordinator");
+                            task -> loop.runOnContext(_ -> task.run()), "transaction coordinator");
             session = current;
         }
         return current;
@@ -196,7 +195,11 @@ final class QueueBranchCaller implements BranchCaller, AutoCloseable {
         long timer =
                 vertx.setTimer(
                         call.requestMs(),
-                        _ -> replyQueue.complete(id, CallResult.unknown("the sender did not reply to the check call in time")));
+                        _ ->
+                                replyQueue.complete(
+                                        id,
+                                        CallResult.unknown(
+                                                "the sender did not reply to the check call in time")));
         replyQueue.expect(
                 id,
                 result -> {

@@ -23,7 +23,8 @@ record UriAuthority(String host, int port, String user) {
         }
         int defaultPort = "https".equals(uri.getScheme()) ? 443 : 80;
         String user = at < 0 || uri.getUserInfo() == null ? "" : uri.getUserInfo();
-        return new UriAuthority(host, colon < 0 ? defaultPort : port(uri, hostAndPort.substring(colon + 1)), user);
+        return new UriAuthority(
+                host, colon < 0 ? defaultPort : port(uri, hostAndPort.substring(colon + 1)), user);
     }
 
     private static int port(URI uri, String text) throws URISyntaxException {

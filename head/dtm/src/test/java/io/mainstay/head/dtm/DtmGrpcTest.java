@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.transactions.api.BranchCall;
+import io.mainstay.transactions.api.BranchOperation;
 import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.CallResult.Kind;
 import io.mainstay.transactions.api.TransactionMode;
-import io.mainstay.transactions.api.BranchOperation;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
@@ -43,7 +43,8 @@ class DtmGrpcTest {
     private static CallResult callBranch(Vertx vertx, int port) throws Exception {
         GrpcBranchCodec speech = new GrpcBranchCodec();
         RequestOptions options = new RequestOptions().setHost("127.0.0.1").setPort(port);
-        Buffer body = speech.encodeRequest(CALL, URI.create("http://127.0.0.1/shop.Stock/Take"), options);
+        Buffer body =
+                speech.encodeRequest(CALL, URI.create("http://127.0.0.1/shop.Stock/Take"), options);
         HttpClient client =
                 vertx.createHttpClient(
                         new HttpClientOptions()
@@ -106,7 +107,8 @@ class DtmGrpcTest {
 
     @Test
     void protobufFieldsAreReadByNumber() throws Exception {
-        Buffer pair = ProtobufMessage.Writer.message().string(1, "status").string(2, "succeed").buffer();
+        Buffer pair =
+                ProtobufMessage.Writer.message().string(1, "status").string(2, "succeed").buffer();
         Buffer message =
                 ProtobufMessage.Writer.message()
                         .string(1, "g")

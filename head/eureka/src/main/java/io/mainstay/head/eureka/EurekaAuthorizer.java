@@ -40,7 +40,11 @@ final class EurekaAuthorizer {
 
     /// The message reveals only the caller's own namespaces and the requested one.
     static String namespaceDeniedMessage(ClientPrincipal principal, EurekaPath path) {
-        return "User '%s' is not authorized for namespace '%s' (allowed: %s). Select the namespace in the service URL: http://host:8761/ns/{namespace}/eureka/".formatted(principal.displayName(), path.namespace(), String.join(", ", principal.namespaces()));
+        return "User '%s' is not authorized for namespace '%s' (allowed: %s). Select the namespace in the service URL: http://host:8761/ns/{namespace}/eureka/"
+                .formatted(
+                        principal.displayName(),
+                        path.namespace(),
+                        String.join(", ", principal.namespaces()));
     }
 
     static String roleDeniedMessage(ClientPrincipal principal) {

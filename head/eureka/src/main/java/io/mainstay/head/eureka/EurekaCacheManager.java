@@ -17,7 +17,8 @@ final class EurekaCacheManager {
 
     private final Clock clock;
     private final NamespaceResponseCaches defaultCaches;
-    private final ConcurrentHashMap<String, NamespaceResponseCaches> otherCaches = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<String, NamespaceResponseCaches> otherCaches =
+            new ConcurrentHashMap<>();
 
     EurekaCacheManager(Clock clock) {
         this.clock = clock;
@@ -37,7 +38,8 @@ final class EurekaCacheManager {
             caches =
                     empty || otherCaches.size() >= MAX_NAMESPACES
                             ? new NamespaceResponseCaches(clock)
-                            : otherCaches.computeIfAbsent(namespace, _ -> new NamespaceResponseCaches(clock));
+                            : otherCaches.computeIfAbsent(
+                                    namespace, _ -> new NamespaceResponseCaches(clock));
         }
         return caches.of(format);
     }

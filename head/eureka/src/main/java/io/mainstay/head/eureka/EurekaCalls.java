@@ -1,8 +1,8 @@
 package io.mainstay.head.eureka;
 
 import io.mainstay.head.base.ClientPrincipal;
-import io.mainstay.head.web.HttpResponses;
 import io.mainstay.head.web.HttpAuthGate;
+import io.mainstay.head.web.HttpResponses;
 import io.mainstay.head.web.RequestBodyReader;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ServiceRegistry;
@@ -25,7 +25,8 @@ final class EurekaCalls implements Handler<HttpServerRequest> {
 
     private static final CharSequence ORIGIN = HttpHeaders.createOptimized("Origin");
 
-    private static final Pattern WILDCARD_ADDRESS = Pattern.compile("//(0\\.0\\.0\\.0|\\[::])(?=:)");
+    private static final Pattern WILDCARD_ADDRESS =
+            Pattern.compile("//(0\\.0\\.0\\.0|\\[::])(?=:)");
 
     private final EurekaHeadConfig config;
     private final ServiceRegistry inbound;
@@ -56,7 +57,10 @@ final class EurekaCalls implements Handler<HttpServerRequest> {
         if (request.method() != HttpMethod.GET && request.headers().contains(ORIGIN)) {
             // CSRF protection: only browsers send Origin, and a page from any site can reach a
             // local port.
-            EurekaResponses.sendError(request, 403, "Requests from a web page (with an Origin header) cannot change the registry.");
+            EurekaResponses.sendError(
+                    request,
+                    403,
+                    "Requests from a web page (with an Origin header) cannot change the registry.");
         } else {
             gate.authenticate(request, principal -> onAuthenticated(request, principal));
         }
@@ -76,28 +80,32 @@ final class EurekaCalls implements Handler<HttpServerRequest> {
             if (EurekaAuthorizer.canAccessNamespace(principal, parsed)) {
                 dispatch(request, parsed);
             } else {
-                EurekaResponses.sendError(request, 403, EurekaAuthorizer.namespaceDeniedMessage(principal, parsed));
+                EurekaResponses.sendError(
+                        request, 403, EurekaAuthorizer.namespaceDeniedMessage(principal, parsed));
             }
         } catch (InvalidEurekaInputException invalid) {
             rejectInvalid(request, invalid);
         }
     }
 
-    private void dispatch(HttpServerRequest request, EurekaPath path) throws InvalidEurekaInputException {
+    private void dispatch(HttpServerRequest request, EurekaPath path)
+            throws InvalidEurekaInputException {
         HttpMethod method = request.method();
         boolean get = method == HttpMethod.GET;
         switch (path.resource()) {
             case INSTANCE -> dispatchInstance(request, method, key(path));
             case APPS -> {
                 if (get) {
-                    reads.fetchAll(request, EurekaFormat.negotiate(request.headers()), path.namespace());
+                    reads.fetchAll(
+                            request, EurekaFormat.negotiate(request.headers()), path.namespace());
                 } else {
                     EurekaResponses.sendError(request, 405, "");
                 }
             }
             case DELTA -> {
                 if (get) {
-                    reads.fetchDelta(request, EurekaFormat.negotiate(request.headers()), path.namespace());
+                    reads.fetchDelta(
+                            request, EurekaFormat.negotiate(request.headers()), path.namespace());
                 } else {
                     EurekaResponses.sendError(request, 405, "");
                 }
@@ -105,7 +113,10 @@ final class EurekaCalls implements Handler<HttpServerRequest> {
             case APP -> {
                 if (get) {
                     reads.fetchApp(
-                            request, EurekaFormat.negotiate(request.headers()), path.namespace(), path.app());
+                            request,
+                            EurekaFormat.negotiate(request.headers()),
+                            path.namespace(),
+                            path.app());
                 } else if (method == HttpMethod.POST) {
                     withBody(
                             request,
@@ -126,7 +137,10 @@ final class EurekaCalls implements Handler<HttpServerRequest> {
             case ANY_INSTANCE -> {
                 if (get) {
                     reads.fetchInstanceById(
-                            request, EurekaFormat.negotiate(request.headers()), path.namespace(), path.id());
+                            request,
+                            EurekaFormat.negotiate(request.headers()),
+                            path.namespace(),
+                            path.id());
                 } else {
                     EurekaResponses.sendError(request, 405, "");
                 }
@@ -151,7 +165,10 @@ final class EurekaCalls implements Handler<HttpServerRequest> {
                             404,
                             "Eureka peer replication is supported only for namespace 'default'.");
                 } else if (method == HttpMethod.POST) {
-                    withBody(request, EurekaLimits.MAX_BATCH_BYTES, body -> handleReplicationBatch(request, body));
+                    withBody(
+                            request,
+                            EurekaLimits.MAX_BATCH_BYTES,
+                            body -> handleReplicationBatch(request, body));
                 } else {
                     EurekaResponses.sendError(request, 405, "");
                 }
@@ -186,7 +203,8 @@ final class EurekaCalls implements Handler<HttpServerRequest> {
         }
     }
 
-    private void handleReplicationBatch(HttpServerRequest request, byte[] body) throws InvalidEurekaInputException {
+    private void handleReplicationBatch(HttpServerRequest request, byte[] body)
+            throws InvalidEurekaInputException {
         EurekaReplicationHandler.run(inbound, writes, InstanceKey.DEFAULT_NAMESPACE, request, body);
     }
 
@@ -225,7 +243,8 @@ final class EurekaCalls implements Handler<HttpServerRequest> {
                 });
     }
 
-    private static void rejectInvalid(HttpServerRequest request, InvalidEurekaInputException invalid) {
+    private static void rejectInvalid(
+            HttpServerRequest request, InvalidEurekaInputException invalid) {
         if (LOG.isInfoEnabled()) {
             LOG.info(
                     "Rejected {} request from {}: {}",

@@ -24,7 +24,8 @@ final class EurekaDocumentWriter {
 
     /// `{"instance":…}`
     static byte[] instance(EurekaFormat format, EncodedInstance instance) {
-        EurekaDocumentWriter writer = new EurekaDocumentWriter(format, instance.encoded().length + 64);
+        EurekaDocumentWriter writer =
+                new EurekaDocumentWriter(format, instance.encoded().length + 64);
         if (format.isJson()) {
             writer.put("{\"instance\":");
             writer.put(instance);
@@ -50,7 +51,8 @@ final class EurekaDocumentWriter {
 
     /// `{"applications":…}`. Decoders expect the version and hash before the list, except in the
     /// compact format, where Netflix's server writes them last.
-    static byte[] applications(EurekaFormat format, long version, String hash, List<EncodedApp> apps) {
+    static byte[] applications(
+            EurekaFormat format, long version, String hash, List<EncodedApp> apps) {
         EurekaDocumentWriter writer = new EurekaDocumentWriter(format, estimateBytes(apps));
         if (!format.isJson()) {
             writer.put("<applications>\n  <versions__delta>" + version + "</versions__delta>\n");

@@ -30,8 +30,10 @@ enum EurekaFormat {
         this.compact = compact;
         boolean json = contentType.endsWith("json");
         this.addedTail = json ? InstanceJsonWriter.tail("ADDED") : InstanceXmlWriter.tail("ADDED");
-        this.modifiedTail = json ? InstanceJsonWriter.tail("MODIFIED") : InstanceXmlWriter.tail("MODIFIED");
-        this.deletedTail = json ? InstanceJsonWriter.tail("DELETED") : InstanceXmlWriter.tail("DELETED");
+        this.modifiedTail =
+                json ? InstanceJsonWriter.tail("MODIFIED") : InstanceXmlWriter.tail("MODIFIED");
+        this.deletedTail =
+                json ? InstanceJsonWriter.tail("DELETED") : InstanceXmlWriter.tail("DELETED");
     }
 
     /// Selects JSON only if `Accept` requests it. As in Eureka, a missing header means XML.

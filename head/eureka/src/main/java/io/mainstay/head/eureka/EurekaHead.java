@@ -4,8 +4,8 @@ import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.PortUnavailableException;
-import io.mainstay.head.web.HttpResponses;
 import io.mainstay.head.web.HttpAuthGate;
+import io.mainstay.head.web.HttpResponses;
 import io.mainstay.head.web.WebServer;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads.Handle;
@@ -48,7 +48,8 @@ public final class EurekaHead implements Head {
             Vertx vertx)
             throws PortUnavailableException {
         EurekaCacheManager caches = new EurekaCacheManager(platform.clock());
-        EurekaReadHandler reads = new EurekaReadHandler(vertx, peers.outbound(), platform.clock(), caches);
+        EurekaReadHandler reads =
+                new EurekaReadHandler(vertx, peers.outbound(), platform.clock(), caches);
         EurekaWriteHandler writes = new EurekaWriteHandler(peers);
         EurekaCalls calls =
                 new EurekaCalls(
@@ -58,7 +59,8 @@ public final class EurekaHead implements Head {
                         reads,
                         writes);
         WebServer server = WebServer.start(vertx, config.web(), calls);
-        Handle cacheSweep = platform.threads().every("eureka-forms", CACHE_SWEEP_INTERVAL, caches::evictIdle);
+        Handle cacheSweep =
+                platform.threads().every("eureka-forms", CACHE_SWEEP_INTERVAL, caches::evictIdle);
         return new EurekaHead(server, config.web().endpoint(server.port()), cacheSweep);
     }
 

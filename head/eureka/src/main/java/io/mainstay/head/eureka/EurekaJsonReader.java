@@ -35,7 +35,8 @@ final class EurekaJsonReader {
             InstanceDocument document = new InstanceDocument();
             readObject(parser, document, "", true);
             if (parser.nextToken() != null) {
-                throw new InvalidEurekaInputException("The body has trailing content after the JSON object.");
+                throw new InvalidEurekaInputException(
+                        "The body has trailing content after the JSON object.");
             }
             return document;
         } catch (JacksonException cause) {
@@ -72,13 +73,15 @@ final class EurekaJsonReader {
             }
             if (items.size() == EurekaLimits.MAX_BATCH_ITEMS) {
                 throw new InvalidEurekaInputException(
-                        "The batch has more than %d items.".formatted(EurekaLimits.MAX_BATCH_ITEMS));
+                        "The batch has more than %d items."
+                                .formatted(EurekaLimits.MAX_BATCH_ITEMS));
             }
             items.add(readItem(parser));
         }
     }
 
-    private static InboundReplicationItem readItem(JsonParser parser) throws InvalidEurekaInputException {
+    private static InboundReplicationItem readItem(JsonParser parser)
+            throws InvalidEurekaInputException {
         InboundReplicationItem item = new InboundReplicationItem();
         while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
             String name = parser.currentName();

@@ -58,10 +58,13 @@ record EurekaPath(String namespace, Resource resource, String app, String id) {
     }
 
     private static final int MAX_SEGMENTS = 8;
-    private static final EurekaPath NOT_FOUND = new EurekaPath(DEFAULT_NAMESPACE, Resource.NONE, "", "");
+    private static final EurekaPath NOT_FOUND =
+            new EurekaPath(DEFAULT_NAMESPACE, Resource.NONE, "", "");
     private static final EurekaPath HOME = new EurekaPath(DEFAULT_NAMESPACE, Resource.HOME, "", "");
-    private static final EurekaPath FULL_FETCH = new EurekaPath(DEFAULT_NAMESPACE, Resource.APPS, "", "");
-    private static final EurekaPath DELTA_FETCH = new EurekaPath(DEFAULT_NAMESPACE, Resource.DELTA, "", "");
+    private static final EurekaPath FULL_FETCH =
+            new EurekaPath(DEFAULT_NAMESPACE, Resource.APPS, "", "");
+    private static final EurekaPath DELTA_FETCH =
+            new EurekaPath(DEFAULT_NAMESPACE, Resource.DELTA, "", "");
     private static final EurekaPath REPLICATION =
             new EurekaPath(DEFAULT_NAMESPACE, Resource.BATCH, "", "");
 
@@ -85,7 +88,8 @@ record EurekaPath(String namespace, Resource resource, String app, String id) {
     private static String namespace(String raw) throws InvalidEurekaInputException {
         String name = PercentCoding.decodeSegment(raw);
         if (!NamespaceName.isValid(name)) {
-            throw new InvalidEurekaInputException("A namespace name must have " + NamespaceName.RULE + ".");
+            throw new InvalidEurekaInputException(
+                    "A namespace name must have " + NamespaceName.RULE + ".");
         }
         return name;
     }
@@ -103,13 +107,18 @@ record EurekaPath(String namespace, Resource resource, String app, String id) {
         String c = count > 3 ? segments.get(first + 3) : "";
         return switch (segments.get(first)) {
             case "apps" -> parseApps(namespace, count, a, b, c);
-            case "instances" -> count == 2 ? decoded(namespace, Resource.ANY_INSTANCE, "", a) : NOT_FOUND;
+            case "instances" ->
+                    count == 2 ? decoded(namespace, Resource.ANY_INSTANCE, "", a) : NOT_FOUND;
             case "vips" -> count == 2 ? decoded(namespace, Resource.VIP, "", a) : NOT_FOUND;
             case "svips" -> count == 2 ? decoded(namespace, Resource.SECURE_VIP, "", a) : NOT_FOUND;
             case "peerreplication" ->
-                    count == 2 && a.equals("batch") ? REPLICATION.withNamespace(namespace) : NOT_FOUND;
+                    count == 2 && a.equals("batch")
+                            ? REPLICATION.withNamespace(namespace)
+                            : NOT_FOUND;
             case "asg" ->
-                    count == 3 && b.equals("status") ? decoded(namespace, Resource.ASG, "", a) : NOT_FOUND;
+                    count == 3 && b.equals("status")
+                            ? decoded(namespace, Resource.ASG, "", a)
+                            : NOT_FOUND;
             default -> NOT_FOUND;
         };
     }
@@ -144,7 +153,8 @@ record EurekaPath(String namespace, Resource resource, String app, String id) {
         return new EurekaPath(
                 namespace,
                 call,
-                EurekaNameValidator.validate(PercentCoding.decodeSegment(app)).toUpperCase(Locale.ROOT),
+                EurekaNameValidator.validate(PercentCoding.decodeSegment(app))
+                        .toUpperCase(Locale.ROOT),
                 EurekaNameValidator.validate(PercentCoding.decodeSegment(id)));
     }
 
@@ -158,7 +168,8 @@ record EurekaPath(String namespace, Resource resource, String app, String id) {
             end = end < 0 ? path.length() : end;
             if (end > at) {
                 if (segments.size() == MAX_SEGMENTS) {
-                    throw new InvalidEurekaInputException("The path has more than " + MAX_SEGMENTS + " segments.");
+                    throw new InvalidEurekaInputException(
+                            "The path has more than " + MAX_SEGMENTS + " segments.");
                 }
                 segments.add(path.substring(at, end));
             }

@@ -53,7 +53,8 @@ public final class EurekaPeerBridge implements AutoCloseable {
             return none(registry);
         }
         List<EurekaPeerUrl> parsed = urls.stream().map(EurekaPeerUrl::parse).distinct().toList();
-        List<EurekaPeerOutbox> outboxes = parsed.stream().map(url -> new EurekaPeerOutbox()).toList();
+        List<EurekaPeerOutbox> outboxes =
+                parsed.stream().map(url -> new EurekaPeerOutbox()).toList();
         EurekaPeerBridge bridge =
                 new EurekaPeerBridge(
                         new PeerOutboundRegistry(registry, namespace, outboxes),
@@ -62,8 +63,10 @@ public final class EurekaPeerBridge implements AutoCloseable {
             EurekaPeerUrl url = parsed.get(i);
             EurekaPeerClient client = new EurekaPeerClient(vertx, url);
             EurekaPeerReplicator replicator =
-                    new EurekaPeerReplicator(url, platform, bridge.inbound, namespace, client, outboxes.get(i));
-            Handle ticker = platform.threads().every("eureka-peer-" + i, TICK_INTERVAL, replicator::tick);
+                    new EurekaPeerReplicator(
+                            url, platform, bridge.inbound, namespace, client, outboxes.get(i));
+            Handle ticker =
+                    platform.threads().every("eureka-peer-" + i, TICK_INTERVAL, replicator::tick);
             bridge.peers.add(new Peer(replicator, ticker, client));
         }
         return bridge;

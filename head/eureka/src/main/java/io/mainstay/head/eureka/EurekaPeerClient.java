@@ -116,7 +116,8 @@ final class EurekaPeerClient implements AutoCloseable {
                                 .onSuccess(response::complete)
                                 .onFailure(response::completeExceptionally));
         try {
-            return response.get(CONNECT_TIMEOUT_MS + 2L * RESPONSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            return response.get(
+                    CONNECT_TIMEOUT_MS + 2L * RESPONSE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException failed) {
             if (closed) {
                 throw new InterruptedException("closed");
@@ -139,7 +140,8 @@ final class EurekaPeerClient implements AutoCloseable {
                 chunk -> {
                     if (bytes.length() + chunk.length() <= MAX_RESPONSE_BYTES) {
                         bytes.appendBuffer(chunk);
-                    } else if (promise.tryFail("response is larger than " + MAX_RESPONSE_BYTES + " bytes")) {
+                    } else if (promise.tryFail(
+                            "response is larger than " + MAX_RESPONSE_BYTES + " bytes")) {
                         response.request().connection().close();
                     }
                 });

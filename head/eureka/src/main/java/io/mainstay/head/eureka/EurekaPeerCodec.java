@@ -34,8 +34,10 @@ final class EurekaPeerCodec {
     }
 
     private static void append(Buffer json, OutboundReplicationItem item) {
-        json.appendString("\"appName\":").appendBytes(InstanceJsonWriter.quote(item.key().service()));
-        json.appendString(",\"id\":").appendBytes(InstanceJsonWriter.quote(item.key().instanceId()));
+        json.appendString("\"appName\":")
+                .appendBytes(InstanceJsonWriter.quote(item.key().service()));
+        json.appendString(",\"id\":")
+                .appendBytes(InstanceJsonWriter.quote(item.key().instanceId()));
         json.appendString(",\"action\":\"" + item.action() + "\"");
         if (item.instance() != null) {
             EurekaInstanceFields fields = new EurekaInstanceFields(item.instance());
@@ -43,7 +45,8 @@ final class EurekaPeerCodec {
             json.appendString(",\"status\":\"" + item.status() + "\"");
             json.appendString(",\"overriddenStatus\":\"" + fields.overriddenStatus() + "\"");
             if (item.action() == OutboundReplicationItem.Action.Register) {
-                EncodedInstance part = new EncodedInstance(EurekaFormat.JSON.encode(item.instance()), Kind.ADDED);
+                EncodedInstance part =
+                        new EncodedInstance(EurekaFormat.JSON.encode(item.instance()), Kind.ADDED);
                 json.appendString(",\"instanceInfo\":").appendBytes(part.encoded());
                 json.appendBytes(EurekaFormat.JSON.tail(part.kind()));
             }
@@ -53,7 +56,8 @@ final class EurekaPeerCodec {
     /// Parses a batch response: one result per item, in order.
     static List<ItemResult> parseResults(byte[] body) throws InvalidEurekaInputException {
         List<ItemResult> results = new ArrayList<>();
-        try (JsonParser parser = EurekaJsonReader.FACTORY.createParser(ObjectReadContext.empty(), body)) {
+        try (JsonParser parser =
+                EurekaJsonReader.FACTORY.createParser(ObjectReadContext.empty(), body)) {
             require(parser.nextToken() == JsonToken.START_OBJECT);
             while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
                 boolean list = parser.currentName().equals("responseList");
@@ -90,9 +94,11 @@ final class EurekaPeerCodec {
     }
 
     /// Parses the instances of a full fetch.
-    static List<InstanceDocument> parseApplications(byte[] body) throws InvalidEurekaInputException {
+    static List<InstanceDocument> parseApplications(byte[] body)
+            throws InvalidEurekaInputException {
         List<InstanceDocument> instances = new ArrayList<>();
-        try (JsonParser parser = EurekaJsonReader.FACTORY.createParser(ObjectReadContext.empty(), body)) {
+        try (JsonParser parser =
+                EurekaJsonReader.FACTORY.createParser(ObjectReadContext.empty(), body)) {
             require(parser.nextToken() == JsonToken.START_OBJECT);
             collect(parser, "", instances);
         } catch (JacksonException cause) {
@@ -120,7 +126,8 @@ final class EurekaPeerCodec {
         }
     }
 
-    private static void readElement(JsonParser parser, String name, List<InstanceDocument> instances)
+    private static void readElement(
+            JsonParser parser, String name, List<InstanceDocument> instances)
             throws InvalidEurekaInputException {
         if (name.equals("instance")) {
             InstanceDocument document = new InstanceDocument();

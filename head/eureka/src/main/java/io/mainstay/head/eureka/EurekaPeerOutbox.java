@@ -1,7 +1,7 @@
 package io.mainstay.head.eureka;
 
-import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.RegisteredInstance;
 
 import org.jspecify.annotations.Nullable;
 

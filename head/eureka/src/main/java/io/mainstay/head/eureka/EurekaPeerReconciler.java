@@ -1,11 +1,11 @@
 package io.mainstay.head.eureka;
 
-import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.InstanceRegistration;
-import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
+import io.mainstay.registry.api.ServiceRegistry;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +38,11 @@ final class EurekaPeerReconciler {
     private final EurekaPeerClient client;
     private final EurekaPeerOutbox outbox;
 
-    EurekaPeerReconciler(ServiceRegistry inbound, String namespace, EurekaPeerClient client, EurekaPeerOutbox outbox) {
+    EurekaPeerReconciler(
+            ServiceRegistry inbound,
+            String namespace,
+            EurekaPeerClient client,
+            EurekaPeerOutbox outbox) {
         this.inbound = inbound;
         this.namespace = namespace;
         this.client = client;
@@ -67,7 +71,9 @@ final class EurekaPeerReconciler {
                     queued += reconcileInstance(local, remote) ? 1 : 0;
                 }
             } catch (InvalidEurekaInputException invalid) {
-                LOG.info("Skipping an invalid instance from a Eureka peer: {}", invalid.getMessage());
+                LOG.info(
+                        "Skipping an invalid instance from a Eureka peer: {}",
+                        invalid.getMessage());
             }
         }
         return new Result(remoteKeys.size(), imported, queued + enqueueMissing(remoteKeys));
@@ -84,9 +90,11 @@ final class EurekaPeerReconciler {
         inbound.register(remote, outcome -> {});
     }
 
-    private InstanceRegistration toRegistration(InstanceDocument document) throws InvalidEurekaInputException {
+    private InstanceRegistration toRegistration(InstanceDocument document)
+            throws InvalidEurekaInputException {
         String app = Objects.requireNonNullElse(document.value("app"), "").toUpperCase(Locale.ROOT);
-        return EurekaRegistrationMapper.toRegistration(document, namespace, EurekaNameValidator.validate(app), true);
+        return EurekaRegistrationMapper.toRegistration(
+                document, namespace, EurekaNameValidator.validate(app), true);
     }
 
     private boolean shouldImport(@Nullable RegisteredInstance local, InstanceRegistration remote) {
@@ -147,7 +155,8 @@ final class EurekaPeerReconciler {
             inbound.override(local.key(), remote, outcome -> {});
         } else {
             ServiceInstanceStatus status =
-                    EurekaRegistrationMapper.parseStatus(document.value("status"), ServiceInstanceStatus.UNKNOWN);
+                    EurekaRegistrationMapper.parseStatus(
+                            document.value("status"), ServiceInstanceStatus.UNKNOWN);
             inbound.clearOverride(local.key(), status, outcome -> {});
         }
     }
@@ -156,7 +165,8 @@ final class EurekaPeerReconciler {
         int missing = 0;
         for (ServiceInstancesView service : inbound.view(namespace).services().values()) {
             for (RegisteredInstance instance : service.instances()) {
-                if (EurekaRegistrationMapper.isLocallyOwned(instance) && !remoteKeys.contains(instance.key())) {
+                if (EurekaRegistrationMapper.isLocallyOwned(instance)
+                        && !remoteKeys.contains(instance.key())) {
                     outbox.add(instance.key(), EurekaPeerOutbox.REGISTER, 0);
                     missing++;
                 }

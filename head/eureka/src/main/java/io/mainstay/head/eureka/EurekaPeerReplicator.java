@@ -1,8 +1,8 @@
 package io.mainstay.head.eureka;
 
 import io.mainstay.platform.Platform;
-import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceRegistry;
 
 import org.slf4j.Logger;
@@ -90,10 +90,7 @@ final class EurekaPeerReplicator {
 
     private void onFailure(Exception failure) {
         if (failures == 0) {
-            LOG.warn(
-                    "Cannot replicate to Eureka peer {}, retrying: {}",
-                    url,
-                    failure.getMessage());
+            LOG.warn("Cannot replicate to Eureka peer {}, retrying: {}", url, failure.getMessage());
         }
         inSync = false;
         long delayMs = Math.min(MAX_BACKOFF_MS, INITIAL_BACKOFF_MS << Math.min(failures, 10));
@@ -110,7 +107,9 @@ final class EurekaPeerReplicator {
             for (InstanceKey key : keys.subList(from, to)) {
                 EurekaPeerOutbox.Entry entry = outbox.take(key);
                 if (entry != null) {
-                    items.addAll(OutboundReplicationItem.of(key, inbound.instance(key).orElse(null), entry));
+                    items.addAll(
+                            OutboundReplicationItem.of(
+                                    key, inbound.instance(key).orElse(null), entry));
                 }
             }
             if (!items.isEmpty()) {
@@ -123,14 +122,17 @@ final class EurekaPeerReplicator {
             throws IOException, InterruptedException, InvalidEurekaInputException {
         boolean responded = false;
         try {
-            EurekaPeerClient.Response response = client.post("peerreplication/batch/", EurekaPeerCodec.encodeBatch(items));
+            EurekaPeerClient.Response response =
+                    client.post("peerreplication/batch/", EurekaPeerCodec.encodeBatch(items));
             if (response.status() != 200) {
                 throw new IOException("HTTP status " + response.status() + " for a batch");
             }
-            List<EurekaPeerCodec.ItemResult> results = EurekaPeerCodec.parseResults(response.body());
+            List<EurekaPeerCodec.ItemResult> results =
+                    EurekaPeerCodec.parseResults(response.body());
             if (results.size() != items.size()) {
                 throw new IOException(
-                        "received %d results for a batch of %d items".formatted(results.size(), items.size()));
+                        "received %d results for a batch of %d items"
+                                .formatted(results.size(), items.size()));
             }
             responded = true;
             for (int i = 0; i < items.size(); i++) {
@@ -161,7 +163,11 @@ final class EurekaPeerReplicator {
             try {
                 reconciler.adopt(response.entity());
             } catch (InvalidEurekaInputException invalid) {
-                LOG.info("Eureka peer {} sent an invalid registration for {}: {}", url, item.key(), invalid.getMessage());
+                LOG.info(
+                        "Eureka peer {} sent an invalid registration for {}: {}",
+                        url,
+                        item.key(),
+                        invalid.getMessage());
             }
         } else if (response.status() == 503) {
             outbox.requeue(item.key(), item.entry());

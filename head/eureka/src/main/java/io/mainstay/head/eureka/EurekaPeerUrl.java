@@ -13,7 +13,8 @@ import java.util.Locale;
 ///
 /// @param path the base path, ending with a slash
 /// @param authorization the `Authorization` header value; `null` without credentials
-record EurekaPeerUrl(boolean tls, String host, int port, String path, @Nullable String authorization) {
+record EurekaPeerUrl(
+        boolean tls, String host, int port, String path, @Nullable String authorization) {
 
     /// @throws IllegalArgumentException if the URL is invalid; the message never contains
     ///     credentials

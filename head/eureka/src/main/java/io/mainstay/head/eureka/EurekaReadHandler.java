@@ -4,13 +4,13 @@ import io.mainstay.head.eureka.EurekaDocumentWriter.EncodedApp;
 import io.mainstay.head.eureka.EurekaDocumentWriter.EncodedInstance;
 import io.mainstay.head.web.HttpResponses;
 import io.mainstay.platform.Clock;
-import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
-import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.RegistryView.Kind;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 
@@ -33,7 +33,8 @@ final class EurekaReadHandler {
     private final Clock clock;
     private final EurekaCacheManager caches;
 
-    EurekaReadHandler(Vertx vertx, ServiceRegistry registry, Clock clock, EurekaCacheManager caches) {
+    EurekaReadHandler(
+            Vertx vertx, ServiceRegistry registry, Clock clock, EurekaCacheManager caches) {
         this.vertx = vertx;
         this.registry = registry;
         this.clock = clock;
@@ -59,7 +60,8 @@ final class EurekaReadHandler {
         }
     }
 
-    private static EurekaResponseBody buildFullBody(EurekaResponseCache cache, RegistryView view, long now, boolean gzip) {
+    private static EurekaResponseBody buildFullBody(
+            EurekaResponseCache cache, RegistryView view, long now, boolean gzip) {
         EurekaResponseBody cached = cache.freshFull(view, now);
         EurekaResponseBody body = cached != null ? cached : cache.buildFull(view, now);
         if (gzip) {
@@ -72,7 +74,8 @@ final class EurekaReadHandler {
 
     void fetchDelta(HttpServerRequest request, EurekaFormat format, String namespace) {
         RegistryView view = registry.view(namespace);
-        EurekaResponses.sendDocument(request, format, caches.of(view, format).delta(view, clock.nanoTime()));
+        EurekaResponses.sendDocument(
+                request, format, caches.of(view, format).delta(view, clock.nanoTime()));
     }
 
     void fetchApp(HttpServerRequest request, EurekaFormat format, String namespace, String app) {
@@ -83,7 +86,10 @@ final class EurekaReadHandler {
             return;
         }
         EncodedApp part = caches.of(view, format).encodeApp(service);
-        EurekaResponses.sendDocument(request, format, new EurekaResponseBody(EurekaDocumentWriter.application(format, part)));
+        EurekaResponses.sendDocument(
+                request,
+                format,
+                new EurekaResponseBody(EurekaDocumentWriter.application(format, part)));
     }
 
     void fetchInstance(HttpServerRequest request, EurekaFormat format, InstanceKey key) {
@@ -91,9 +97,11 @@ final class EurekaReadHandler {
     }
 
     /// Finds an instance by id alone, in the first service (by name) that has it.
-    void fetchInstanceById(HttpServerRequest request, EurekaFormat format, String namespace, String id) {
+    void fetchInstanceById(
+            HttpServerRequest request, EurekaFormat format, String namespace, String id) {
         for (String service : registry.view(namespace).services().keySet()) {
-            Optional<RegisteredInstance> found = registry.instance(new InstanceKey(namespace, service, id));
+            Optional<RegisteredInstance> found =
+                    registry.instance(new InstanceKey(namespace, service, id));
             if (found.isPresent()) {
                 sendInstance(request, format, found.get());
                 return;
@@ -108,7 +116,8 @@ final class EurekaReadHandler {
             String namespace,
             String address,
             boolean secure) {
-        Function<RegisteredInstance, String> vips = secure ? RegisteredInstance::secureVip : RegisteredInstance::vip;
+        Function<RegisteredInstance, String> vips =
+                secure ? RegisteredInstance::secureVip : RegisteredInstance::vip;
         RegistryView view = registry.view(namespace);
         EurekaResponseCache cache = caches.of(view, format);
         Map<ServiceInstanceStatus, Integer> counts = new EnumMap<>(ServiceInstanceStatus.class);
@@ -129,13 +138,17 @@ final class EurekaReadHandler {
         EurekaResponses.sendDocument(request, format, new EurekaResponseBody(bytes));
     }
 
-    private void sendInstance(HttpServerRequest request, EurekaFormat format, @Nullable RegisteredInstance instance) {
+    private void sendInstance(
+            HttpServerRequest request, EurekaFormat format, @Nullable RegisteredInstance instance) {
         if (instance == null) {
             HttpResponses.empty(request, 404);
             return;
         }
         RegistryView view = registry.view(instance.key().namespace());
         EncodedInstance part = caches.of(view, format).encodeInstance(instance, Kind.ADDED);
-        EurekaResponses.sendDocument(request, format, new EurekaResponseBody(EurekaDocumentWriter.instance(format, part)));
+        EurekaResponses.sendDocument(
+                request,
+                format,
+                new EurekaResponseBody(EurekaDocumentWriter.instance(format, part)));
     }
 }

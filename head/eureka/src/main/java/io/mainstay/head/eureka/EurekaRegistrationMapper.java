@@ -1,11 +1,11 @@
 package io.mainstay.head.eureka;
 
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegisteredInstance.Endpoint;
-import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ServiceInstanceStatus;
-import io.mainstay.registry.api.LeaseTerms;
-import io.mainstay.registry.api.InstanceRegistration;
 
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +66,9 @@ final class EurekaRegistrationMapper {
                 name.equals(app),
                 "Mismatched appName, expecting %s but was %s".formatted(app, name));
         require(document.hasDataCenter(), "Missing dataCenterInfo");
-        require(!stringOrEmpty(document, "dataCenterInfo.name").isBlank(), "Missing dataCenterInfo Name");
+        require(
+                !stringOrEmpty(document, "dataCenterInfo.name").isBlank(),
+                "Missing dataCenterInfo Name");
         EurekaNameValidator.validate(id);
         String zone = document.metadata().get("zone");
         return new InstanceRegistration(
@@ -92,7 +94,8 @@ final class EurekaRegistrationMapper {
     /// Keeps the existing status if an instance that is UP or OUT_OF_SERVICE re-registers as
     /// either, as Netflix's server does. Only an operator's override switches between the two. Not
     /// applied to registrations replicated from a peer.
-    static InstanceRegistration keepExistingStatus(InstanceRegistration r, @Nullable RegisteredInstance existing) {
+    static InstanceRegistration keepExistingStatus(
+            InstanceRegistration r, @Nullable RegisteredInstance existing) {
         if (existing == null
                 || existing.override() != null
                 || r.override() != null
@@ -109,7 +112,8 @@ final class EurekaRegistrationMapper {
     }
 
     /// Parses a status as Eureka does: an unrecognized value means UNKNOWN.
-    static ServiceInstanceStatus parseStatus(@Nullable String value, ServiceInstanceStatus defaultValue) {
+    static ServiceInstanceStatus parseStatus(
+            @Nullable String value, ServiceInstanceStatus defaultValue) {
         if (value == null || value.isBlank()) {
             return defaultValue;
         }
@@ -162,11 +166,13 @@ final class EurekaRegistrationMapper {
 
     /// A missing status, or UNKNOWN, means no override.
     static @Nullable ServiceInstanceStatus override(InstanceDocument document) {
-        ServiceInstanceStatus override = parseStatus(document.value("overriddenStatus"), ServiceInstanceStatus.UNKNOWN);
+        ServiceInstanceStatus override =
+                parseStatus(document.value("overriddenStatus"), ServiceInstanceStatus.UNKNOWN);
         return override == ServiceInstanceStatus.UNKNOWN ? null : override;
     }
 
-    private static TreeMap<String, String> attributes(InstanceDocument document, boolean replicated) {
+    private static TreeMap<String, String> attributes(
+            InstanceDocument document, boolean replicated) {
         TreeMap<String, String> attributes = new TreeMap<>();
         if (replicated) {
             attributes.put(REPLICATED_ATTRIBUTE, "true");
@@ -196,11 +202,13 @@ final class EurekaRegistrationMapper {
         try {
             return Long.parseLong(value.strip());
         } catch (NumberFormatException malformed) {
-            throw new InvalidEurekaInputException("%s must be an integer.".formatted(path), malformed);
+            throw new InvalidEurekaInputException(
+                    "%s must be an integer.".formatted(path), malformed);
         }
     }
 
-    private static void require(boolean condition, String message) throws InvalidEurekaInputException {
+    private static void require(boolean condition, String message)
+            throws InvalidEurekaInputException {
         if (!condition) {
             throw new InvalidEurekaInputException(message);
         }

@@ -2,12 +2,12 @@ package io.mainstay.head.eureka;
 
 import io.mainstay.head.eureka.EurekaDocumentWriter.EncodedInstance;
 import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.RegisteredInstance;
-import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ClientOrigin;
-import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegistryView.Kind;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -64,7 +64,9 @@ final class EurekaReplicationHandler {
             HttpServerRequest request,
             byte[] body)
             throws InvalidEurekaInputException {
-        new EurekaReplicationHandler(registry, writes, namespace, request, EurekaJsonReader.readBatch(body)).applyFrom(0);
+        new EurekaReplicationHandler(
+                        registry, writes, namespace, request, EurekaJsonReader.readBatch(body))
+                .applyFrom(0);
     }
 
     /// Applies the items from index `first`. Heartbeats complete immediately; after a change,
@@ -86,9 +88,11 @@ final class EurekaReplicationHandler {
     }
 
     /// Returns `null` if the item completes asynchronously.
-    private @Nullable ItemResult applyItem(InboundReplicationItem item, int index) throws InvalidEurekaInputException {
+    private @Nullable ItemResult applyItem(InboundReplicationItem item, int index)
+            throws InvalidEurekaInputException {
         String app = EurekaNameValidator.validate(item.field("appName")).toUpperCase(Locale.ROOT);
-        InstanceKey key = new InstanceKey(namespace, app, EurekaNameValidator.validate(item.field("id")));
+        InstanceKey key =
+                new InstanceKey(namespace, app, EurekaNameValidator.validate(item.field("id")));
         switch (item.field("action")) {
             case "Heartbeat" -> {
                 return applyHeartbeat(key, item);
@@ -134,15 +138,18 @@ final class EurekaReplicationHandler {
         if (status != 200 || newer.isEmpty()) {
             return new ItemResult(status, NO_ENTITY);
         }
-        EncodedInstance part = new EncodedInstance(EurekaFormat.JSON.encode(newer.get()), Kind.ADDED);
-        Buffer entity = Buffer.buffer(part.encoded()).appendBytes(EurekaFormat.JSON.tail(part.kind()));
+        EncodedInstance part =
+                new EncodedInstance(EurekaFormat.JSON.encode(newer.get()), Kind.ADDED);
+        Buffer entity =
+                Buffer.buffer(part.encoded()).appendBytes(EurekaFormat.JSON.tail(part.kind()));
         return new ItemResult(409, entity.getBytes());
     }
 
     /// The peer's registration is newer and will follow. Its override replaces the local one
     /// immediately, as on Netflix's server.
     private void adoptOverride(InstanceKey key, long dirtyTimestamp, InboundReplicationItem item) {
-        ServiceInstanceStatus remote = EurekaWriteHandler.parseStatus(item.field("overriddenStatus"));
+        ServiceInstanceStatus remote =
+                EurekaWriteHandler.parseStatus(item.field("overriddenStatus"));
         Optional<RegisteredInstance> local = registry.instance(key);
         if (remote != null
                 && remote != ServiceInstanceStatus.UNKNOWN
@@ -156,7 +163,8 @@ final class EurekaReplicationHandler {
     private void onOutcome(int index, ChangeOutcome outcome) {
         loop.runOnContext(
                 ignored -> {
-                    results[index] = new ItemResult(EurekaResponses.status(outcome, 200), NO_ENTITY);
+                    results[index] =
+                            new ItemResult(EurekaResponses.status(outcome, 200), NO_ENTITY);
                     applyFrom(index + 1);
                 });
     }

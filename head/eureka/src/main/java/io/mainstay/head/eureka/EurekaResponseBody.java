@@ -41,7 +41,10 @@ final class EurekaResponseBody {
     Buffer plain() {
         Buffer cached = plain;
         if (cached == null) {
-            cached = gunzip(Check.present(gzipped, "response body has neither plain nor gzipped bytes"));
+            cached =
+                    gunzip(
+                            Check.present(
+                                    gzipped, "response body has neither plain nor gzipped bytes"));
             plain = cached;
         }
         return cached;
@@ -64,7 +67,8 @@ final class EurekaResponseBody {
         return switch (Gzip.decompressTrusted(compressed.getBytes(), size)) {
             case Gzip.Decompressed unpacked -> Buffer.buffer(unpacked.bytes());
             case Gzip.TooLarge _, Gzip.Corrupt _ ->
-                    throw new Check.InvariantViolation("cannot decompress a response body that this node compressed");
+                    throw new Check.InvariantViolation(
+                            "cannot decompress a response body that this node compressed");
         };
     }
 }

@@ -2,8 +2,8 @@ package io.mainstay.head.eureka;
 
 import io.mainstay.head.eureka.EurekaDocumentWriter.EncodedApp;
 import io.mainstay.head.eureka.EurekaDocumentWriter.EncodedInstance;
-import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.RegistryView.Change;
 import io.mainstay.registry.api.RegistryView.Kind;
@@ -121,7 +121,8 @@ final class EurekaResponseCache {
     private EurekaResponseBody buildBody(RegistryView view, List<EncodedApp> apps) {
         long version = Math.max(1, view.sequence());
         return new EurekaResponseBody(
-                EurekaDocumentWriter.applications(format, version, AppsHash.of(view.statusCounts()), apps));
+                EurekaDocumentWriter.applications(
+                        format, version, AppsHash.of(view.statusCounts()), apps));
     }
 
     private void evictRemoved(RegistryView view) {

@@ -49,7 +49,8 @@ final class EurekaResponses {
         HttpResponses.reject(request, status, acceptsText ? message : "");
     }
 
-    static void sendDocument(HttpServerRequest request, EurekaFormat format, EurekaResponseBody body) {
+    static void sendDocument(
+            HttpServerRequest request, EurekaFormat format, EurekaResponseBody body) {
         var response = request.response();
         if (response.ended()) {
             return;
@@ -63,6 +64,7 @@ final class EurekaResponses {
     }
 
     static boolean acceptsGzip(HttpServerRequest request) {
-        return EurekaFormat.headerContains(request.headers().get(HttpHeaders.ACCEPT_ENCODING), "gzip");
+        return EurekaFormat.headerContains(
+                request.headers().get(HttpHeaders.ACCEPT_ENCODING), "gzip");
     }
 }

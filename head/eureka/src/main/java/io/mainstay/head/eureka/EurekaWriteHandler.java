@@ -1,17 +1,17 @@
 package io.mainstay.head.eureka;
 
 import io.mainstay.head.eureka.EurekaDocumentWriter.EncodedInstance;
-import io.mainstay.head.web.SocketAddresses;
 import io.mainstay.head.web.HttpResponses;
+import io.mainstay.head.web.SocketAddresses;
 import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.RegisteredInstance;
-import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
-import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegistryView.Kind;
 import io.mainstay.registry.api.RenewOutcome;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
@@ -80,9 +80,13 @@ final class EurekaWriteHandler {
     /// `PUT apps/{app}/{id}`: renews a lease. A 404 makes the client re-register immediately. A
     /// peer whose registration is older than the local one gets 409 with the local registration.
     void renew(HttpServerRequest request, InstanceKey key) throws InvalidEurekaInputException {
-        long dirtyTimestamp = parseTimestamp(PercentCoding.firstQueryValue(request.query(), "lastDirtyTimestamp"));
+        long dirtyTimestamp =
+                parseTimestamp(
+                        PercentCoding.firstQueryValue(request.query(), "lastDirtyTimestamp"));
         Optional<RegisteredInstance> newer =
-                isReplication(request, key.namespace()) ? findNewer(key, dirtyTimestamp) : Optional.empty();
+                isReplication(request, key.namespace())
+                        ? findNewer(key, dirtyTimestamp)
+                        : Optional.empty();
         int status =
                 renew(
                         registryFor(request, key.namespace()),
@@ -93,7 +97,10 @@ final class EurekaWriteHandler {
             EurekaFormat format = EurekaFormat.negotiate(request.headers());
             EncodedInstance part = new EncodedInstance(format.encode(newer.get()), Kind.ADDED);
             request.response().setStatusCode(409);
-            EurekaResponses.sendDocument(request, format, new EurekaResponseBody(EurekaDocumentWriter.instance(format, part)));
+            EurekaResponses.sendDocument(
+                    request,
+                    format,
+                    new EurekaResponseBody(EurekaDocumentWriter.instance(format, part)));
         } else {
             HttpResponses.empty(request, status);
         }
@@ -101,7 +108,8 @@ final class EurekaWriteHandler {
 
     /// Returns the local registration if it is newer than the timestamp in a peer's heartbeat.
     Optional<RegisteredInstance> findNewer(InstanceKey key, long dirtyTimestamp) {
-        return registry.instance(key).filter(local -> dirtyTimestamp > 0 && local.ownerStampMs() > dirtyTimestamp);
+        return registry.instance(key)
+                .filter(local -> dirtyTimestamp > 0 && local.ownerStampMs() > dirtyTimestamp);
     }
 
     /// Renews a lease and returns the HTTP status. As on Netflix's server, an instance with status
@@ -129,29 +137,35 @@ final class EurekaWriteHandler {
         if (status == null) {
             HttpResponses.empty(request, registry.instance(key).isPresent() ? 500 : 404);
         } else {
-            registryFor(request, key.namespace()).override(key, status, respondOnLoop(request, 200));
+            registryFor(request, key.namespace())
+                    .override(key, status, respondOnLoop(request, 200));
         }
     }
 
     /// `DELETE apps/{app}/{id}/status[?value=]`. Without a value the status becomes UNKNOWN, and
     /// the client's next renewal gets 404.
-    void clearOverride(HttpServerRequest request, InstanceKey key) throws InvalidEurekaInputException {
+    void clearOverride(HttpServerRequest request, InstanceKey key)
+            throws InvalidEurekaInputException {
         String value = PercentCoding.firstQueryValue(request.query(), "value");
-        ServiceInstanceStatus status = value == null ? ServiceInstanceStatus.UNKNOWN : parseStatus(value);
+        ServiceInstanceStatus status =
+                value == null ? ServiceInstanceStatus.UNKNOWN : parseStatus(value);
         if (status == null) {
             HttpResponses.empty(request, registry.instance(key).isPresent() ? 500 : 404);
         } else {
-            registryFor(request, key.namespace()).clearOverride(key, status, respondOnLoop(request, 200));
+            registryFor(request, key.namespace())
+                    .clearOverride(key, status, respondOnLoop(request, 200));
         }
     }
 
     /// `PUT apps/{app}/{id}/metadata?key=value&…`
-    void putMetadata(HttpServerRequest request, InstanceKey key) throws InvalidEurekaInputException {
+    void putMetadata(HttpServerRequest request, InstanceKey key)
+            throws InvalidEurekaInputException {
         TreeMap<String, String> entries = PercentCoding.queryParameters(request.query());
         if (entries.isEmpty()) {
             HttpResponses.empty(request, registry.instance(key).isPresent() ? 200 : 404);
         } else {
-            registryFor(request, key.namespace()).putMetadata(key, entries, respondOnLoop(request, 200));
+            registryFor(request, key.namespace())
+                    .putMetadata(key, entries, respondOnLoop(request, 200));
         }
     }
 
@@ -178,10 +192,12 @@ final class EurekaWriteHandler {
 
     /// Outcomes arrive on the registry's threads, but responses must be written on the connection's
     /// event loop.
-    private static Consumer<ChangeOutcome> respondOnLoop(HttpServerRequest request, int successStatus) {
+    private static Consumer<ChangeOutcome> respondOnLoop(
+            HttpServerRequest request, int successStatus) {
         Context loop = Vertx.currentContext();
         return outcome ->
-                loop.runOnContext(ignored -> EurekaResponses.sendOutcome(request, outcome, successStatus));
+                loop.runOnContext(
+                        ignored -> EurekaResponses.sendOutcome(request, outcome, successStatus));
     }
 
     private static boolean isXml(@Nullable String contentType, byte[] body) {

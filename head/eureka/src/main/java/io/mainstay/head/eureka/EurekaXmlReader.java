@@ -49,10 +49,12 @@ final class EurekaXmlReader {
         while (reader.hasNext()) {
             switch (reader.next()) {
                 case XMLStreamConstants.DTD, XMLStreamConstants.ENTITY_REFERENCE ->
-                        throw new InvalidEurekaInputException("XML DTDs and entity references are not allowed.");
+                        throw new InvalidEurekaInputException(
+                                "XML DTDs and entity references are not allowed.");
                 case XMLStreamConstants.START_ELEMENT -> {
                     if (!reader.getLocalName().equals("instance")) {
-                        throw new InvalidEurekaInputException("The root element is not <instance>.");
+                        throw new InvalidEurekaInputException(
+                                "The root element is not <instance>.");
                     }
                     root = true;
                     readElement(reader, document, null, 1);
@@ -73,7 +75,8 @@ final class EurekaXmlReader {
             XMLStreamReader reader, InstanceDocument document, @Nullable String path, int depth)
             throws XMLStreamException, InvalidEurekaInputException {
         if (depth > EurekaLimits.MAX_DEPTH) {
-            throw new InvalidEurekaInputException("The XML is nested more than " + EurekaLimits.MAX_DEPTH + " levels deep.");
+            throw new InvalidEurekaInputException(
+                    "The XML is nested more than " + EurekaLimits.MAX_DEPTH + " levels deep.");
         }
         if (path != null) {
             document.beginObject(path);
@@ -95,12 +98,14 @@ final class EurekaXmlReader {
                 case XMLStreamConstants.CHARACTERS, XMLStreamConstants.CDATA ->
                         text.append(reader.getText());
                 case XMLStreamConstants.ENTITY_REFERENCE ->
-                        throw new InvalidEurekaInputException("XML entity references are not allowed.");
+                        throw new InvalidEurekaInputException(
+                                "XML entity references are not allowed.");
                 case XMLStreamConstants.END_ELEMENT -> {
                     if (path != null && leaf) {
                         put(document, path, text);
                     } else if (path != null && InstanceDocument.mustBeScalar(path)) {
-                        throw new InvalidEurekaInputException("%s must be a scalar value.".formatted(path));
+                        throw new InvalidEurekaInputException(
+                                "%s must be a scalar value.".formatted(path));
                     }
                     return;
                 }

@@ -1,17 +1,17 @@
 package io.mainstay.head.eureka;
 
 import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.RegisteredInstance;
-import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
-import io.mainstay.registry.api.LeaseView;
 import io.mainstay.registry.api.ClientOrigin;
-import io.mainstay.registry.api.ProtectionView;
+import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
-import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.api.LeaseView;
+import io.mainstay.registry.api.ProtectionView;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegistryTotals;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.RenewOutcome;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ServiceRegistry;
 
 import java.util.List;
 import java.util.Map;
@@ -30,7 +30,8 @@ abstract class ForwardingRegistry implements ServiceRegistry {
     }
 
     @Override
-    public void register(InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done) {
+    public void register(
+            InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done) {
         registry.register(registration, origin, done);
     }
 
@@ -40,7 +41,8 @@ abstract class ForwardingRegistry implements ServiceRegistry {
     }
 
     @Override
-    public void override(InstanceKey key, ServiceInstanceStatus status, Consumer<ChangeOutcome> done) {
+    public void override(
+            InstanceKey key, ServiceInstanceStatus status, Consumer<ChangeOutcome> done) {
         registry.override(key, status, done);
     }
 

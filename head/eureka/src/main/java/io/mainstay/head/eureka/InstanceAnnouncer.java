@@ -3,13 +3,13 @@ package io.mainstay.head.eureka;
 import io.mainstay.common.NodeServices;
 import io.mainstay.head.base.AddressAnnouncer;
 import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
-import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.InstanceRegistration;
-import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RenewOutcome;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ServiceRegistry;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +39,8 @@ final class InstanceAnnouncer implements AddressAnnouncer {
         services.register(
                 InRegistry.class,
                 (service, host, port) ->
-                        new InstanceAnnouncer(services.get(ServiceRegistry.class), service, host, port));
+                        new InstanceAnnouncer(
+                                services.get(ServiceRegistry.class), service, host, port));
     }
 
     private InstanceAnnouncer(ServiceRegistry registry, String service, String host, int port) {

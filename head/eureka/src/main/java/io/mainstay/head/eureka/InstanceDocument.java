@@ -114,7 +114,8 @@ final class InstanceDocument {
         map.put(key, value);
         if (map.size() > EurekaLimits.MAX_METADATA_KEYS) {
             throw new InvalidEurekaInputException(
-                    "The metadata has more than %d keys.".formatted(EurekaLimits.MAX_METADATA_KEYS));
+                    "The metadata has more than %d keys."
+                            .formatted(EurekaLimits.MAX_METADATA_KEYS));
         }
     }
 }

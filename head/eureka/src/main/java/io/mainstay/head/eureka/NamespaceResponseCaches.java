@@ -33,7 +33,8 @@ final class NamespaceResponseCaches {
     }
 
     EurekaResponseCache of(EurekaFormat format) {
-        Slot slot = Check.present(slots.get(format.ordinal()), "no cache slot for format %s", format);
+        Slot slot =
+                Check.present(slots.get(format.ordinal()), "no cache slot for format %s", format);
         slot.lastReadNanos.set(clock.nanoTime());
         return slot.cache;
     }

@@ -1,7 +1,7 @@
 package io.mainstay.head.eureka;
 
-import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 
 import org.jspecify.annotations.Nullable;
@@ -31,9 +31,12 @@ record OutboundReplicationItem(
 
     /// Returns at most two items for an outbox entry. The override comes first, so that the
     /// registration after it carries the resulting status.
-    static List<OutboundReplicationItem> of(InstanceKey key, @Nullable RegisteredInstance instance, EurekaPeerOutbox.Entry entry) {
+    static List<OutboundReplicationItem> of(
+            InstanceKey key, @Nullable RegisteredInstance instance, EurekaPeerOutbox.Entry entry) {
         if (entry.has(EurekaPeerOutbox.CANCEL)) {
-            return List.of(new OutboundReplicationItem(key, Action.Cancel, null, ServiceInstanceStatus.UNKNOWN, entry));
+            return List.of(
+                    new OutboundReplicationItem(
+                            key, Action.Cancel, null, ServiceInstanceStatus.UNKNOWN, entry));
         }
         if (instance == null) {
             return List.of();
@@ -57,7 +60,8 @@ record OutboundReplicationItem(
                                 instance,
                                 instance.status(),
                                 entry)
-                        : new OutboundReplicationItem(key, Action.StatusUpdate, instance, override, entry);
+                        : new OutboundReplicationItem(
+                                key, Action.StatusUpdate, instance, override, entry);
         return entry.has(EurekaPeerOutbox.REGISTER | EurekaPeerOutbox.HEARTBEAT)
                 ? List.of(status, last)
                 : List.of(status);

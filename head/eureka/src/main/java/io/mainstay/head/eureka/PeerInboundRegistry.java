@@ -1,8 +1,8 @@
 package io.mainstay.head.eureka;
 
 import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.ServiceRegistry;
 
@@ -21,7 +21,8 @@ final class PeerInboundRegistry extends ForwardingRegistry {
     }
 
     @Override
-    public void register(InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done) {
+    public void register(
+            InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done) {
         outboxes.forEach(outbox -> outbox.onPeerRegistered(registration.key()));
         super.register(registration, origin, done);
     }

@@ -1,13 +1,13 @@
 package io.mainstay.head.eureka;
 
 import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.RegisteredInstance;
-import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
-import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RenewOutcome;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ServiceRegistry;
 
 import java.util.List;
 import java.util.SortedMap;
@@ -20,16 +20,20 @@ final class PeerOutboundRegistry extends ForwardingRegistry {
     private final List<EurekaPeerOutbox> outboxes;
     private final String namespace;
 
-    PeerOutboundRegistry(ServiceRegistry registry, String namespace, List<EurekaPeerOutbox> outboxes) {
+    PeerOutboundRegistry(
+            ServiceRegistry registry, String namespace, List<EurekaPeerOutbox> outboxes) {
         super(registry);
         this.namespace = namespace;
         this.outboxes = outboxes;
     }
 
     @Override
-    public void register(InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done) {
+    public void register(
+            InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done) {
         super.register(
-                registration, origin, enqueueOnSuccess(registration.key(), EurekaPeerOutbox.REGISTER, 0, done));
+                registration,
+                origin,
+                enqueueOnSuccess(registration.key(), EurekaPeerOutbox.REGISTER, 0, done));
     }
 
     @Override
@@ -39,7 +43,8 @@ final class PeerOutboundRegistry extends ForwardingRegistry {
     }
 
     @Override
-    public void override(InstanceKey key, ServiceInstanceStatus status, Consumer<ChangeOutcome> done) {
+    public void override(
+            InstanceKey key, ServiceInstanceStatus status, Consumer<ChangeOutcome> done) {
         super.override(key, status, enqueueOnSuccess(key, EurekaPeerOutbox.STATUS, 0, done));
     }
 

@@ -25,7 +25,8 @@ final class PercentCoding {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    static @Nullable String firstQueryValue(@Nullable String query, String name) throws InvalidEurekaInputException {
+    static @Nullable String firstQueryValue(@Nullable String query, String name)
+            throws InvalidEurekaInputException {
         if (query == null) {
             return null;
         }
@@ -44,7 +45,8 @@ final class PercentCoding {
 
     /// Decodes all parameters of a raw query. As in Eureka, the first value of a repeated parameter
     /// wins.
-    static TreeMap<String, String> queryParameters(@Nullable String query) throws InvalidEurekaInputException {
+    static TreeMap<String, String> queryParameters(@Nullable String query)
+            throws InvalidEurekaInputException {
         TreeMap<String, String> pairs = new TreeMap<>();
         if (query == null) {
             return pairs;
@@ -64,7 +66,8 @@ final class PercentCoding {
         pairs.putIfAbsent(name, value);
     }
 
-    private static String decode(String raw, boolean plusIsSpace) throws InvalidEurekaInputException {
+    private static String decode(String raw, boolean plusIsSpace)
+            throws InvalidEurekaInputException {
         if (raw.indexOf('%') < 0 && (!plusIsSpace || raw.indexOf('+') < 0)) {
             return raw;
         }
@@ -75,7 +78,8 @@ final class PercentCoding {
             byte b = source[i];
             if (b == '%') {
                 if (i + 2 >= source.length) {
-                    throw new InvalidEurekaInputException("The URL ends with an incomplete percent-encoding.");
+                    throw new InvalidEurekaInputException(
+                            "The URL ends with an incomplete percent-encoding.");
                 }
                 int value = hexDigit(source[i + 1]) << 4 | hexDigit(source[i + 2]);
                 decoded[length++] = (byte) value;
@@ -90,7 +94,8 @@ final class PercentCoding {
     private static int hexDigit(byte digit) throws InvalidEurekaInputException {
         int value = Character.digit(digit, 16);
         if (value < 0) {
-            throw new InvalidEurekaInputException("A % in the URL is not followed by two hex digits.");
+            throw new InvalidEurekaInputException(
+                    "A % in the URL is not followed by two hex digits.");
         }
         return value;
     }

@@ -3,10 +3,10 @@ package io.mainstay.head.eureka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.access.api.Role;
-import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.AuthCredentials;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.base.AuthResult;
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.ClientPrincipal;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,8 +33,10 @@ class EurekaAuthorizationTest {
 
         @Override
         public AuthResult checkFast(AuthCredentials credentials) {
-            return credentials instanceof AuthCredentials.Basic basic && basic.password().equals("pass")
-                    ? new AuthResult.Granted(new ClientPrincipal(basic.user(), Role.valueOf(basic.user())))
+            return credentials instanceof AuthCredentials.Basic basic
+                            && basic.password().equals("pass")
+                    ? new AuthResult.Granted(
+                            new ClientPrincipal(basic.user(), Role.valueOf(basic.user())))
                     : new AuthResult.Denied();
         }
 

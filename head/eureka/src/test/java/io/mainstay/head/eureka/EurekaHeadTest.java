@@ -258,7 +258,8 @@ class EurekaHeadTest {
         for (String path : new String[] {"/", "/eureka", "/eureka/"}) {
             var response = head.send("GET", path);
             assertThat(response.statusCode()).isEqualTo(302);
-            assertThat(response.headers().firstValue("location")).contains(EurekaHeadFixture.CONSOLE);
+            assertThat(response.headers().firstValue("location"))
+                    .contains(EurekaHeadFixture.CONSOLE);
         }
         assertThat(head.send("GET", "/favicon.ico").statusCode()).isEqualTo(404);
         assertThat(head.send("PUT", "/eureka/asg/x/status?value=ENABLED").statusCode())

@@ -118,7 +118,8 @@ class EurekaInvalidInputTest {
         assertRejected(400, head.register("ORDERS", VALID.replace("\"metadata\":{", keys)));
         assertRejected(413, head.register("ORDERS", VALID.replace("h1", "h".repeat(2_000_000))));
         byte[] bomb = Gzip.compress(new byte[50_000_000]);
-        assertRejected(413, head.send("POST", "/eureka/apps/ORDERS", bomb, "Content-Encoding", "gzip"));
+        assertRejected(
+                413, head.send("POST", "/eureka/apps/ORDERS", bomb, "Content-Encoding", "gzip"));
         assertRejected(
                 400,
                 head.send("POST", "/eureka/apps/ORDERS", new byte[9], "Content-Encoding", "gzip"));

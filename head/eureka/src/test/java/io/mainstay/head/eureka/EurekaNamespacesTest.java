@@ -3,10 +3,10 @@ package io.mainstay.head.eureka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.access.api.Role;
-import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.AuthCredentials;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.base.AuthResult;
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.platform.sim.SimClock;
 import io.mainstay.registry.api.RegistryView;
 
@@ -206,7 +206,8 @@ class EurekaNamespacesTest {
     void emptyNamespaceIsNotCached() {
         EurekaCacheManager caches = new EurekaCacheManager(new SimClock(0));
         RegistryView empty = new RegistryView("a", 1, new TreeMap<>(), new TreeMap<>(), List.of());
-        assertThat(caches.of(empty, EurekaFormat.JSON)).isNotSameAs(caches.of(empty, EurekaFormat.JSON));
+        assertThat(caches.of(empty, EurekaFormat.JSON))
+                .isNotSameAs(caches.of(empty, EurekaFormat.JSON));
         assertThat(caches.size()).isZero();
     }
 }

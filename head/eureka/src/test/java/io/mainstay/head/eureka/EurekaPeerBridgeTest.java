@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.mainstay.head.web.HttpEventLoops;
 import io.mainstay.platform.real.RealPlatform;
-import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.vertx.core.Vertx;
 
 import org.junit.jupiter.api.AfterEach;
@@ -73,7 +73,10 @@ class EurekaPeerBridgeTest {
     private static InstanceRegistration registration(String id, long stamp) throws Exception {
         byte[] json = instance(id, stamp, "UNKNOWN").getBytes(StandardCharsets.UTF_8);
         return EurekaRegistrationMapper.toRegistration(
-                EurekaJsonReader.readInstance(json), InstanceKey.DEFAULT_NAMESPACE, "ORDERS", false);
+                EurekaJsonReader.readInstance(json),
+                InstanceKey.DEFAULT_NAMESPACE,
+                "ORDERS",
+                false);
     }
 
     private void registerLocally(String id, long stamp) throws Exception {
@@ -134,7 +137,8 @@ class EurekaPeerBridgeTest {
                         () -> {
                             RegisteredInstance taken = registry.instance(key("i1")).orElseThrow();
                             assertThat(taken.ownerStampMs()).isEqualTo(9);
-                            assertThat(taken.status()).isEqualTo(ServiceInstanceStatus.OUT_OF_SERVICE);
+                            assertThat(taken.status())
+                                    .isEqualTo(ServiceInstanceStatus.OUT_OF_SERVICE);
                         });
     }
 

@@ -16,10 +16,10 @@ import com.netflix.discovery.shared.transport.TransportClientFactory;
 import com.netflix.discovery.shared.transport.jersey3.Jersey3ApplicationClientFactory;
 
 import io.mainstay.access.api.Role;
-import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.AuthCredentials;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.base.AuthResult;
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.ClientPrincipal;
 
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -186,9 +186,12 @@ class EurekaStockTransportsTest {
             InstanceInfo sent = instance(SPECIAL_CHARACTER_ID);
             assertThat(client.register(sent).getStatusCode()).isEqualTo(204);
             assertSameInstance(sent, onlyInstance(client.getApplications().getEntity()));
-            assertThat(client.sendHeartBeat("ORDERS", SPECIAL_CHARACTER_ID, sent, null).getStatusCode())
+            assertThat(
+                            client.sendHeartBeat("ORDERS", SPECIAL_CHARACTER_ID, sent, null)
+                                    .getStatusCode())
                     .isEqualTo(200);
-            assertThat(client.cancel("ORDERS", SPECIAL_CHARACTER_ID).getStatusCode()).isEqualTo(200);
+            assertThat(client.cancel("ORDERS", SPECIAL_CHARACTER_ID).getStatusCode())
+                    .isEqualTo(200);
         } finally {
             factory.shutdown();
         }

@@ -1,20 +1,20 @@
 package io.mainstay.head.eureka;
 
 import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.RegisteredInstance;
-import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
-import io.mainstay.registry.api.LeaseView;
 import io.mainstay.registry.api.ClientOrigin;
-import io.mainstay.registry.api.ProtectionView;
+import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
-import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.api.LeaseView;
+import io.mainstay.registry.api.ProtectionView;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegistryTotals;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.RegistryView.Change;
 import io.mainstay.registry.api.RegistryView.Kind;
 import io.mainstay.registry.api.RenewOutcome;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
+import io.mainstay.registry.api.ServiceRegistry;
 
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +39,8 @@ final class MapRegistry implements ServiceRegistry {
     private volatile Map<String, RegistryView> views = Map.of();
 
     @Override
-    public synchronized void register(InstanceRegistration r, ClientOrigin origin, Consumer<ChangeOutcome> done) {
+    public synchronized void register(
+            InstanceRegistration r, ClientOrigin origin, Consumer<ChangeOutcome> done) {
         RegisteredInstance old = instances.get(r.key());
         revision++;
         ServiceInstanceStatus override =
@@ -86,7 +87,8 @@ final class MapRegistry implements ServiceRegistry {
     }
 
     @Override
-    public void override(InstanceKey key, ServiceInstanceStatus status, Consumer<ChangeOutcome> done) {
+    public void override(
+            InstanceKey key, ServiceInstanceStatus status, Consumer<ChangeOutcome> done) {
         change(key, status, status, null, done);
     }
 
@@ -196,7 +198,8 @@ final class MapRegistry implements ServiceRegistry {
     }
 
     @Override
-    public synchronized RenewOutcome renew(InstanceKey key, long ownerStampMs, ClientOrigin origin) {
+    public synchronized RenewOutcome renew(
+            InstanceKey key, long ownerStampMs, ClientOrigin origin) {
         RegisteredInstance instance = instances.get(key);
         if (instance == null) {
             return RenewOutcome.NOT_FOUND;

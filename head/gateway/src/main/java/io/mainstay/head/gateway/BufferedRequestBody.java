@@ -1,8 +1,8 @@
 package io.mainstay.head.gateway;
 
 import io.mainstay.gateway.filter.RequestBodyAccess;
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.head.gateway.http1.ResponseHead;
 
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,11 @@ import java.util.concurrent.CompletableFuture;
 ///
 /// @param expected whether the request has, or may have, a body
 record BufferedRequestBody(
-        RequestBodyBuffer body, GatewayRequest request, ResponseWriter writer, DownstreamClient client, boolean expected)
+        RequestBodyBuffer body,
+        GatewayRequest request,
+        ResponseWriter writer,
+        DownstreamClient client,
+        boolean expected)
         implements RequestBodyAccess {
 
     @Override

@@ -81,7 +81,8 @@ final class CircuitBreakerRegistry {
             calls = Math.min(calls + 1, window);
             int minCalls = state == State.HALF_OPEN ? filter.halfOpenCalls() : filter.minCalls();
             if (calls >= minCalls) {
-                boolean thresholdReached = failed.cardinality() * 100.0 / calls >= filter.failurePercent();
+                boolean thresholdReached =
+                        failed.cardinality() * 100.0 / calls >= filter.failurePercent();
                 if (thresholdReached) {
                     transitionTo(State.OPEN);
                     openUntilNanos = clock.nanoTime() + filter.openMs() * 1_000_000;

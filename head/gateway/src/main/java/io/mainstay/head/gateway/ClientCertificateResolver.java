@@ -1,7 +1,7 @@
 package io.mainstay.head.gateway;
 
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.route.Router;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.SslHandler;
@@ -44,7 +44,8 @@ final class ClientCertificateResolver {
     /// Returns the client certificate that applies to a request.
     ///
     /// @param router decides which proxies are trusted
-    static @Nullable X509Certificate fromRequest(GatewayRequest request, DownstreamClient client, Router router) {
+    static @Nullable X509Certificate fromRequest(
+            GatewayRequest request, DownstreamClient client, Router router) {
         String header = request.fields().first(HEADER);
         if (header == null
                 || header.length() > MAX_CHARACTERS
@@ -71,7 +72,8 @@ final class ClientCertificateResolver {
                 String encoded = Base64.getEncoder().encodeToString(certificate.getEncoded());
                 fields.add(HEADER, ":" + encoded + ":");
             } catch (CertificateEncodingException e) {
-                throw new IllegalStateException("Cannot encode a client certificate that was already parsed", e);
+                throw new IllegalStateException(
+                        "Cannot encode a client certificate that was already parsed", e);
             }
         }
     }

@@ -33,7 +33,8 @@ final class ClientTrustManager extends X509ExtendedTrustManager {
 
     /// @param trustedCas PEM file with the CA certificates
     /// @param crls PEM file with their CRLs, or `null` if nothing is revoked
-    static ClientTrustManager of(Path trustedCas, @Nullable Path crls) throws TlsKeyMaterial.InvalidFileException {
+    static ClientTrustManager of(Path trustedCas, @Nullable Path crls)
+            throws TlsKeyMaterial.InvalidFileException {
         List<X509Certificate> certificates =
                 TlsKeyMaterial.readCertificates(GatewayHeadFactory.CLIENT_CA.key(), trustedCas);
         return new ClientTrustManager(
@@ -71,7 +72,9 @@ final class ClientTrustManager extends X509ExtendedTrustManager {
                 if (crl.getIssuerX500Principal().equals(certificate.getIssuerX500Principal())
                         && crl.isRevoked(certificate)) {
                     throw new CertificateException(
-                            "Certificate of " + certificate.getSubjectX500Principal() + " is revoked");
+                            "Certificate of "
+                                    + certificate.getSubjectX500Principal()
+                                    + " is revoked");
                 }
             }
         }

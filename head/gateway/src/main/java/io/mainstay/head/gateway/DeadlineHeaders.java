@@ -1,8 +1,8 @@
 package io.mainstay.head.gateway;
 
 import io.mainstay.gateway.filter.CircuitBreakerFilter;
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.route.Route;
 
 import org.jspecify.annotations.Nullable;

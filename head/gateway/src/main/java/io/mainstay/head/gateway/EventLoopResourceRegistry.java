@@ -41,7 +41,12 @@ final class EventLoopResourceRegistry implements Function<EventLoop, EventLoopRe
 
     private synchronized EventLoopResources create(EventLoop loop) {
         UpstreamConnectionPool pool = new UpstreamConnectionPool(loop, channelType, poolContext);
-        loop.scheduleWithFixedDelay(pool::closeExpired, IDLE_CHECK_INTERVAL_MS, IDLE_CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS);
-        return new EventLoopResources(pool, new HttpHeadWriter(), new SplittableRandom(random.nextLong()));
+        loop.scheduleWithFixedDelay(
+                pool::closeExpired,
+                IDLE_CHECK_INTERVAL_MS,
+                IDLE_CHECK_INTERVAL_MS,
+                TimeUnit.MILLISECONDS);
+        return new EventLoopResources(
+                pool, new HttpHeadWriter(), new SplittableRandom(random.nextLong()));
     }
 }

@@ -8,4 +8,5 @@ import java.util.random.RandomGenerator;
 /// The resources shared by the connections of one event loop.
 ///
 /// @param random one per event loop, since a generator is not thread-safe
-record EventLoopResources(UpstreamConnectionPool pool, HttpHeadWriter headWriter, RandomGenerator random) {}
+record EventLoopResources(
+        UpstreamConnectionPool pool, HttpHeadWriter headWriter, RandomGenerator random) {}

@@ -1,7 +1,7 @@
 package io.mainstay.head.gateway;
 
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.route.Router;
 
 import java.util.ArrayList;
@@ -26,7 +26,8 @@ final class ForwardedHeaders {
     private ForwardedHeaders() {}
 
     /// @param originalPath the path that the client requested
-    static void write(GatewayRequest request, Router router, DownstreamClient from, String originalPath) {
+    static void write(
+            GatewayRequest request, Router router, DownstreamClient from, String originalPath) {
         String client = from.address();
         HeaderFields fields = request.fields();
         boolean trusted = router.isTrustedProxy(client);
@@ -49,7 +50,8 @@ final class ForwardedHeaders {
             append(fields, trusted, "X-Forwarded-Prefix", prefix);
         }
         append(fields, trusted, "X-Forwarded-Port", port);
-        String forwardedHost = hasPort && port.equals(defaultPort) ? host.substring(0, colon) : host;
+        String forwardedHost =
+                hasPort && port.equals(defaultPort) ? host.substring(0, colon) : host;
         if (!forwardedHost.isEmpty()) {
             append(fields, trusted, "X-Forwarded-Host", forwardedHost);
         }

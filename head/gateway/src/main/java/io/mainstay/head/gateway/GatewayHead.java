@@ -3,19 +3,19 @@ package io.mainstay.head.gateway;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.gateway.api.Gateway;
-import io.mainstay.gateway.filter.TokenLeaseCache;
-import io.mainstay.gateway.filter.LocalRateLimiter;
-import io.mainstay.gateway.filter.FilterServices;
 import io.mainstay.gateway.filter.BulkheadRegistry;
+import io.mainstay.gateway.filter.FilterServices;
+import io.mainstay.gateway.filter.LocalRateLimiter;
 import io.mainstay.gateway.filter.TokenFilter;
+import io.mainstay.gateway.filter.TokenLeaseCache;
 import io.mainstay.gateway.route.Route;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.PortUnavailableException;
-import io.mainstay.head.gateway.upstream.UpstreamLoadBalancer;
 import io.mainstay.head.gateway.upstream.UpstreamAddressGuard;
 import io.mainstay.head.gateway.upstream.UpstreamConnectionPool;
+import io.mainstay.head.gateway.upstream.UpstreamLoadBalancer;
 import io.mainstay.head.tcp.TcpLimits;
 import io.mainstay.head.tcp.TcpPort;
 import io.mainstay.head.tcp.TcpServer;
@@ -85,7 +85,8 @@ final class GatewayHead implements Head {
                         new AtomicInteger(),
                         new AccessLog(context.settings().isOn(GatewayHeadFactory.ACCESS_LOG.key())),
                         clock);
-        this.loops = new EventLoopResourceRegistry(resources.poolContext(), context.platform().random());
+        this.loops =
+                new EventLoopResourceRegistry(resources.poolContext(), context.platform().random());
         this.server = new TcpServer<>("gateway", new TcpLimits(maxClients, Duration.ZERO));
         this.certificates =
                 new SniCertificateStore(
@@ -93,7 +94,10 @@ final class GatewayHead implements Head {
                         context.settings().path(SniCertificateStore.KEY).orElse(null),
                         file(context, GatewayHeadFactory.CLIENT_CA),
                         file(context, GatewayHeadFactory.CLIENT_REVOKED));
-        this.periodicTask = context.platform().threads().every("gateway-look", CHECK_INTERVAL, this::runPeriodicTasks);
+        this.periodicTask =
+                context.platform()
+                        .threads()
+                        .every("gateway-look", CHECK_INTERVAL, this::runPeriodicTasks);
     }
 
     private void runPeriodicTasks() {
@@ -106,18 +110,21 @@ final class GatewayHead implements Head {
     /// Opens connections in advance for the routes that enable it, so that the first request finds
     /// one.
     private void preconnect() {
-        List<Route> routes = gateway.router().routes().stream().filter(Route::connectAhead).toList();
+        List<Route> routes =
+                gateway.router().routes().stream().filter(Route::connectAhead).toList();
         if (!routes.isEmpty() && !endpoints.isEmpty()) {
             server.forEachLoop(
                     loop -> {
                         UpstreamConnectionPool upstreams = loops.apply(loop).pool();
                         for (Route route : routes) {
-                            resources.balancer()
+                            resources
+                                    .balancer()
                                     .healthyInstances(route.uri(), route.balance())
                                     .forEach(
                                             backend ->
                                                     upstreams.preconnect(
-                                                            backend.withClientCertificate(route.certificate()),
+                                                            backend.withClientCertificate(
+                                                                    route.certificate()),
                                                             route.connectTimeoutMs()));
                         }
                     });
@@ -172,7 +179,8 @@ final class GatewayHead implements Head {
                             GatewayHeadFactory.SECURE.port(context.settings()),
                             null);
             endpoints.add(
-                    server.listen(port, certificates, () -> new Http1ClientConnection(resources, loops)));
+                    server.listen(
+                            port, certificates, () -> new Http1ClientConnection(resources, loops)));
         }
     }
 
@@ -197,7 +205,9 @@ final class GatewayHead implements Head {
             boolean wasClosed = endpoints.isEmpty();
             open();
             if (wasClosed && !endpoints.isEmpty()) {
-                LOG.info("Gateway is listening on {}", endpoints.stream().map(Endpoint::url).toList());
+                LOG.info(
+                        "Gateway is listening on {}",
+                        endpoints.stream().map(Endpoint::url).toList());
             }
             preconnect();
         } catch (PortUnavailableException e) {

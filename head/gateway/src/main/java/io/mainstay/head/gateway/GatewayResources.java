@@ -2,8 +2,8 @@ package io.mainstay.head.gateway;
 
 import io.mainstay.gateway.api.Gateway;
 import io.mainstay.gateway.filter.FilterServices;
-import io.mainstay.head.gateway.upstream.UpstreamLoadBalancer;
 import io.mainstay.head.gateway.upstream.UpstreamConnectionPool;
+import io.mainstay.head.gateway.upstream.UpstreamLoadBalancer;
 import io.mainstay.platform.Clock;
 
 import java.util.concurrent.atomic.AtomicInteger;

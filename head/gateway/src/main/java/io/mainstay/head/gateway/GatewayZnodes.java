@@ -1,11 +1,11 @@
 package io.mainstay.head.gateway;
 
-import io.mainstay.coordination.api.ZnodeChange;
-import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.CreateMode;
 import io.mainstay.coordination.api.WriteOutcome;
+import io.mainstay.coordination.api.ZnodeChange;
+import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.coordination.tree.Acl;
 import io.mainstay.coordination.tree.AclIdentity;
 
@@ -55,13 +55,16 @@ final class GatewayZnodes {
         createUpTo(coordination, parent, parent.indexOf('/', 1), onDone);
     }
 
-    private static void createUpTo(Coordination coordination, String parent, int end, Runnable onDone) {
+    private static void createUpTo(
+            Coordination coordination, String parent, int end, Runnable onDone) {
         String path = end < 0 ? parent : parent.substring(0, end);
         coordination.write(
                 0,
                 0,
                 SUPERUSER,
-                List.of(new ZnodeChange.Create(path, null, GATEWAY_ONLY_ACL, CreateMode.PERSISTENT, 0)),
+                List.of(
+                        new ZnodeChange.Create(
+                                path, null, GATEWAY_ONLY_ACL, CreateMode.PERSISTENT, 0)),
                 _ -> {
                     if (end < 0) {
                         onDone.run();

@@ -1,8 +1,8 @@
 package io.mainstay.head.gateway;
 
 import io.mainstay.gateway.filter.DirectResponse;
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.head.gateway.http1.BadMessageException;
 import io.mainstay.head.gateway.http1.Http1MessageReader;
 import io.mainstay.head.gateway.http1.RequestHead;
@@ -75,7 +75,8 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
     private long discardedBytes;
     private long lastActivityNanos;
 
-    Http1ClientConnection(GatewayResources resources, Function<EventLoop, EventLoopResources> loops) {
+    Http1ClientConnection(
+            GatewayResources resources, Function<EventLoop, EventLoopResources> loops) {
         this.resources = resources;
         this.loops = loops;
     }
@@ -273,7 +274,8 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
                         port,
                         resources.clock().wallMs());
         host = request.host();
-        EventLoopResources loopResources = io.mainstay.common.Check.present(loop, "connection has no event loop");
+        EventLoopResources loopResources =
+                io.mainstay.common.Check.present(loop, "connection has no event loop");
         request.randomValue(loopResources.random().nextDouble());
         requestDone = false;
         discardedBytes = 0;
@@ -337,12 +339,12 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
             current.onClientDisconnected();
         }
         DirectResponse response =
-                GatewayErrors.of(
-                        e.status(), "bad-request", String.valueOf(e.getMessage()), null);
+                GatewayErrors.of(e.status(), "bad-request", String.valueOf(e.getMessage()), null);
         EventLoopResources loopResources = loop;
         if (loopResources != null) {
             write(
-                    loopResources.headWriter()
+                    loopResources
+                            .headWriter()
                             .statusLine(response.status())
                             .headers(response.fields(), false)
                             .header("Content-Length", Integer.toString(response.body().length))
@@ -414,7 +416,8 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
         long idleNanos = resources.clock().nanoTime() - lastActivityNanos;
         boolean timedOut;
         if (exchange == null) {
-            timedOut = idleNanos > (reader.isMidMessage() ? HEAD_TIMEOUT_NANOS : IDLE_TIMEOUT_NANOS);
+            timedOut =
+                    idleNanos > (reader.isMidMessage() ? HEAD_TIMEOUT_NANOS : IDLE_TIMEOUT_NANOS);
         } else {
             timedOut = !requestDone && isAutoRead() && idleNanos > BODY_TIMEOUT_NANOS;
         }

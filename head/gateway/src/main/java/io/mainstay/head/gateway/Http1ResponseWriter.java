@@ -1,8 +1,8 @@
 package io.mainstay.head.gateway;
 
 import io.mainstay.gateway.filter.DirectResponse;
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.GatewayResponse;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.head.gateway.http1.ChunkedBodyWriter;
 import io.mainstay.head.gateway.http1.HttpHeadWriter;
 import io.mainstay.head.gateway.http1.RequestHead;
@@ -22,7 +22,8 @@ final class Http1ResponseWriter implements ResponseWriter {
     private boolean chunked;
     private boolean keepAlive;
 
-    Http1ResponseWriter(Http1ClientConnection client, HttpHeadWriter headWriter, RequestHead request) {
+    Http1ResponseWriter(
+            Http1ClientConnection client, HttpHeadWriter headWriter, RequestHead request) {
         this.client = client;
         this.headWriter = headWriter;
         this.request = request;
@@ -48,7 +49,8 @@ final class Http1ResponseWriter implements ResponseWriter {
     public void writeInterim(ResponseHead interim) {
         if (request.supportsChunked() && !started) {
             client.write(
-                    headWriter.statusLine(interim.status())
+                    headWriter
+                            .statusLine(interim.status())
                             .headers(interim.fields(), interim.hasHopByHopHeaders())
                             .finish(client.allocator()));
             client.flush();

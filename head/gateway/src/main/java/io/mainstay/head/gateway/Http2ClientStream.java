@@ -1,11 +1,11 @@
 package io.mainstay.head.gateway;
 
 import io.mainstay.gateway.filter.DirectResponse;
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.head.gateway.http1.BadMessageException;
-import io.mainstay.head.gateway.http1.RequestHead;
 import io.mainstay.head.gateway.http1.Http2HeaderConverter;
+import io.mainstay.head.gateway.http1.RequestHead;
 import io.mainstay.head.gateway.upstream.UpstreamChannel;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -202,7 +202,8 @@ final class Http2ClientStream extends ChannelInboundHandlerAdapter implements Do
                             resources.clock().wallMs());
             host = request.host();
             request.randomValue(loop.random().nextDouble());
-            ProxyExchange newExchange = new ProxyExchange(this, writer, resources, loop, head, request);
+            ProxyExchange newExchange =
+                    new ProxyExchange(this, writer, resources, loop, head, request);
             exchange = newExchange;
             newExchange.start();
         } catch (BadMessageException e) {

@@ -1,11 +1,11 @@
 package io.mainstay.head.gateway;
 
 import io.mainstay.gateway.filter.DirectResponse;
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.GatewayResponse;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.head.gateway.http1.HopByHopHeaders;
-import io.mainstay.head.gateway.http1.ResponseHead;
 import io.mainstay.head.gateway.http1.Http2HeaderConverter;
+import io.mainstay.head.gateway.http1.ResponseHead;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.DefaultHttp2DataFrame;
@@ -42,7 +42,8 @@ final class Http2ResponseWriter implements ResponseWriter {
         client.context()
                 .write(
                         new DefaultHttp2HeadersFrame(
-                                Http2HeaderConverter.convert(fields).status(Integer.toString(code)), endStream));
+                                Http2HeaderConverter.convert(fields).status(Integer.toString(code)),
+                                endStream));
     }
 
     @Override
@@ -96,7 +97,9 @@ final class Http2ResponseWriter implements ResponseWriter {
         if (!noBody) {
             ended = true;
             client.context()
-                    .write(new DefaultHttp2DataFrame(Unpooled.wrappedBuffer(response.body()), true));
+                    .write(
+                            new DefaultHttp2DataFrame(
+                                    Unpooled.wrappedBuffer(response.body()), true));
         }
         client.flush();
     }

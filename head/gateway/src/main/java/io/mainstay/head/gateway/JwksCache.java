@@ -2,8 +2,8 @@ package io.mainstay.head.gateway;
 
 import io.mainstay.gateway.token.JwkSet;
 import io.mainstay.gateway.token.JwtVerifier;
-import io.mainstay.gateway.token.TokenValidator;
 import io.mainstay.gateway.token.TokenRule;
+import io.mainstay.gateway.token.TokenValidator;
 import io.mainstay.gateway.token.TokenVerdict;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Threads;
@@ -106,8 +106,12 @@ final class JwksCache implements TokenValidator, AutoCloseable {
 
     private void download(String source, CacheEntry started) {
         try {
-            String address = source.startsWith("issuer:") ? discoverJwksUri(source.substring(7)) : source;
-            entries.put(source, new CacheEntry(JwkSet.of(get(address)), started.fetchStartNanos, started.fetched));
+            String address =
+                    source.startsWith("issuer:") ? discoverJwksUri(source.substring(7)) : source;
+            entries.put(
+                    source,
+                    new CacheEntry(
+                            JwkSet.of(get(address)), started.fetchStartNanos, started.fetched));
         } catch (IOException | IllegalArgumentException unusable) {
             LOG.warn("Cannot fetch token signing keys from {}: {}", source, unusable.toString());
         } catch (InterruptedException interrupted) {

@@ -1,12 +1,12 @@
 package io.mainstay.head.gateway;
 
 import io.mainstay.gateway.filter.TargetUrl;
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.route.Route;
 import io.mainstay.head.gateway.http1.ResponseHead;
-import io.mainstay.head.gateway.upstream.UpstreamFailure;
 import io.mainstay.head.gateway.upstream.UpstreamChannel;
+import io.mainstay.head.gateway.upstream.UpstreamFailure;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -45,7 +45,8 @@ final class MirrorRequest implements DownstreamClient, UpstreamDispatcher.Respon
         this.timer = originalClient.schedule(TIMEOUT_MS, this::onTimeout);
         this.dispatcher =
                 new UpstreamDispatcher(
-                        new UpstreamDispatcher.Spec(copy, route, target, "", false, true, DeadlineHeaders.NONE, true),
+                        new UpstreamDispatcher.Spec(
+                                copy, route, target, "", false, true, DeadlineHeaders.NONE, true),
                         body,
                         resources,
                         loop,
@@ -88,7 +89,8 @@ final class MirrorRequest implements DownstreamClient, UpstreamDispatcher.Respon
             body.add(Unpooled.wrappedBuffer(bytes));
         }
         body.complete();
-        new MirrorRequest(copy, body, route, target, originalClient, resources, loop).dispatcher.dispatch();
+        new MirrorRequest(copy, body, route, target, originalClient, resources, loop)
+                .dispatcher.dispatch();
     }
 
     private void onTimeout() {

@@ -1,24 +1,24 @@
 package io.mainstay.head.gateway;
 
-import io.mainstay.gateway.filter.DirectResponse;
-import io.mainstay.gateway.filter.CircuitBreakerFilter;
 import io.mainstay.gateway.filter.CacheKey;
+import io.mainstay.gateway.filter.CircuitBreakerFilter;
+import io.mainstay.gateway.filter.DirectResponse;
 import io.mainstay.gateway.filter.FilterContext;
 import io.mainstay.gateway.filter.IdempotencyRecorder;
 import io.mainstay.gateway.filter.RequestSize;
 import io.mainstay.gateway.filter.TargetUrl;
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.http.GatewayResponse;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.route.CorsPolicy;
 import io.mainstay.gateway.route.Route;
 import io.mainstay.gateway.route.Router;
 import io.mainstay.head.gateway.CircuitBreakerRegistry.CircuitBreaker;
 import io.mainstay.head.gateway.http1.RequestHead;
 import io.mainstay.head.gateway.http1.RequestTargetValidator;
+import io.mainstay.head.gateway.upstream.UpstreamChannel;
 import io.mainstay.head.gateway.upstream.UpstreamFailure;
 import io.mainstay.head.gateway.upstream.UpstreamFailure.Cause;
-import io.mainstay.head.gateway.upstream.UpstreamChannel;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
@@ -72,7 +72,8 @@ final class ProxyExchange implements RequestFilterChain.Listener {
         this.router = resources.gateway().router();
         this.globalCors = router.cors().find(request);
         this.body = new RequestBodyBuffer(head.length() < 0, true);
-        this.upstreamRequest = new UpstreamRequest(client, resources, loop, head, request, router, body);
+        this.upstreamRequest =
+                new UpstreamRequest(client, resources, loop, head, request, router, body);
         request.certificate(ClientCertificateResolver.fromRequest(request, client, router));
         this.cacheKey = router.hasCache() ? new CacheKey(request) : null;
         this.startNanos = resources.clock().nanoTime();
@@ -109,13 +110,17 @@ final class ProxyExchange implements RequestFilterChain.Listener {
         call.recorder(recorder);
         RouteContext next = new RouteContext(route, call);
         routeContext = next;
-        if (failure == null && router.shedding().shouldShed(route.priority(), resources.requestsInFlight().get())) {
-            UpstreamFailure shed = new UpstreamFailure(Cause.SHED, "was not called: the gateway is overloaded");
+        if (failure == null
+                && router.shedding()
+                        .shouldShed(route.priority(), resources.requestsInFlight().get())) {
+            UpstreamFailure shed =
+                    new UpstreamFailure(Cause.SHED, "was not called: the gateway is overloaded");
             onUpstreamFailure(shed);
             return;
         }
         CorsPolicy cors = route.cors() != null ? route.cors() : globalCors;
-        DirectResponse localResponse = cors == null ? null : cors.check(request, call.extraResponseHeaders());
+        DirectResponse localResponse =
+                cors == null ? null : cors.check(request, call.extraResponseHeaders());
         if (localResponse == null) {
             new RequestFilterChain(route.filters(), call, client, this).run();
         } else {
@@ -206,7 +211,8 @@ final class ProxyExchange implements RequestFilterChain.Listener {
     private void send(RouteContext current, TargetUrl url) {
         Route route = current.route();
         FilterContext call = current.call();
-        if (route.cache() != null && ResponseFilterChain.serveFromCache(writer, resources.cache(), route, call)) {
+        if (route.cache() != null
+                && ResponseFilterChain.serveFromCache(writer, resources.cache(), route, call)) {
             complete(writer.status(), true);
             return;
         }
@@ -227,7 +233,8 @@ final class ProxyExchange implements RequestFilterChain.Listener {
         if (timeoutMs < DeadlineHeaders.NONE) {
             current.setTimer(client.schedule(timeoutMs, () -> onTimeout(current, timeoutMs)));
         }
-        UpstreamDispatcher next = upstreamRequest.prepare(url, route, call, timeoutMs, responseHandler);
+        UpstreamDispatcher next =
+                upstreamRequest.prepare(url, route, call, timeoutMs, responseHandler);
         current.setDispatcher(next);
         next.dispatch();
     }
@@ -236,7 +243,9 @@ final class ProxyExchange implements RequestFilterChain.Listener {
         UpstreamDispatcher dispatcher = current.dispatcher();
         if (!finished && dispatcher != null && !writer.hasStarted()) {
             dispatcher.abort();
-            onUpstreamFailure(new UpstreamFailure(Cause.TIMEOUT, "did not respond within " + timeoutMs + " ms"));
+            onUpstreamFailure(
+                    new UpstreamFailure(
+                            Cause.TIMEOUT, "did not respond within " + timeoutMs + " ms"));
         }
     }
 
@@ -248,7 +257,10 @@ final class ProxyExchange implements RequestFilterChain.Listener {
         }
         bodyBytes += chunk.readableBytes();
         RequestSize size = routeContext == null ? null : routeContext.route().size();
-        if (routeContext != null && size != null && bodyBytes > size.maxBytes() && !writer.hasStarted()) {
+        if (routeContext != null
+                && size != null
+                && bodyBytes > size.maxBytes()
+                && !writer.hasStarted()) {
             chunk.release();
             routeContext.abortUpstream();
             respondLocally(size.tooLarge(bodyBytes));
@@ -292,7 +304,8 @@ final class ProxyExchange implements RequestFilterChain.Listener {
 
     /// Handles a final upstream failure by using the route's fallback, if it has one.
     void onUpstreamFailure(UpstreamFailure failure) {
-        CircuitBreakerFilter breakerFilter = routeContext == null ? null : routeContext.route().breaker();
+        CircuitBreakerFilter breakerFilter =
+                routeContext == null ? null : routeContext.route().breaker();
         if (breakerFilter != null) {
             fallBack(breakerFilter, failure);
         } else {
@@ -331,7 +344,8 @@ final class ProxyExchange implements RequestFilterChain.Listener {
         respondLocally(
                 current == null
                         ? GatewayErrors.of(failure, "", "")
-                        : GatewayErrors.of(failure, current.describeTarget(), current.route().id()));
+                        : GatewayErrors.of(
+                                failure, current.describeTarget(), current.route().id()));
     }
 
     /// Sends a response that the gateway generated itself.
@@ -359,7 +373,8 @@ final class ProxyExchange implements RequestFilterChain.Listener {
         if (finished) {
             return;
         }
-        resources.accessLog()
+        resources
+                .accessLog()
                 .log(
                         client.address(),
                         request.method(),

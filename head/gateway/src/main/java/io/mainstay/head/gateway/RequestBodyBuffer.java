@@ -45,7 +45,10 @@ final class RequestBodyBuffer {
             }
             return;
         }
-        boolean retained = retainForRetry && replayable && bufferedBytes + chunk.readableBytes() <= MAX_BUFFERED_BYTES;
+        boolean retained =
+                retainForRetry
+                        && replayable
+                        && bufferedBytes + chunk.readableBytes() <= MAX_BUFFERED_BYTES;
         if (retained) {
             bufferedBytes += chunk.readableBytes();
             chunks.add(chunk.retainedDuplicate());

@@ -30,7 +30,11 @@ final class RequestFilterChain {
     private final Listener listener;
     private int index;
 
-    RequestFilterChain(List<RouteFilter> filters, FilterContext call, DownstreamClient client, Listener listener) {
+    RequestFilterChain(
+            List<RouteFilter> filters,
+            FilterContext call,
+            DownstreamClient client,
+            Listener listener) {
         this.filters = filters;
         this.call = call;
         this.client = client;

@@ -1,7 +1,7 @@
 package io.mainstay.head.gateway;
 
-import io.mainstay.gateway.filter.ResponseBodyFilter;
 import io.mainstay.gateway.filter.FilterContext;
+import io.mainstay.gateway.filter.ResponseBodyFilter;
 import io.mainstay.gateway.http.GatewayResponse;
 
 import java.io.ByteArrayInputStream;
@@ -19,7 +19,8 @@ final class ResponseBodyEditor {
     /// Size limit of a body, both as received and after decompression.
     static final int MAX_BYTES = 8 << 20;
 
-    static final String TOO_LARGE = "sent a body larger than the body filters' limit of " + MAX_BYTES + " bytes";
+    static final String TOO_LARGE =
+            "sent a body larger than the body filters' limit of " + MAX_BYTES + " bytes";
 
     /// The message describes what the service did, and is appended to the service's name.
     static final class UnreadableBodyException extends Exception {
@@ -33,7 +34,8 @@ final class ResponseBodyEditor {
     private ResponseBodyEditor() {}
 
     /// Returns the route's body filters that apply to a response.
-    static List<ResponseBodyFilter> select(List<ResponseBodyFilter> changes, GatewayResponse response) {
+    static List<ResponseBodyFilter> select(
+            List<ResponseBodyFilter> changes, GatewayResponse response) {
         // The parts of a multipart response have content types of their own.
         return hasPrefix(response, "content-type", "multipart/byteranges")
                 ? changes
@@ -41,12 +43,17 @@ final class ResponseBodyEditor {
     }
 
     /// Returns the changed body, uncompressed, and removes `Content-Encoding` from the response.
-    static byte[] edit(List<ResponseBodyFilter> changes, FilterContext call, GatewayResponse response, byte[] body)
+    static byte[] edit(
+            List<ResponseBodyFilter> changes,
+            FilterContext call,
+            GatewayResponse response,
+            byte[] body)
             throws UnreadableBodyException {
         if (response.status() == 206
                 && (hasPrefix(response, "content-range", "bytes")
                         || hasPrefix(response, "content-type", "multipart/byteranges"))) {
-            throw new UnreadableBodyException("sent a byte range, which body filters cannot process");
+            throw new UnreadableBodyException(
+                    "sent a byte range, which body filters cannot process");
         }
         byte[] bytes = body;
         for (String encoding : response.fields().listValues("content-encoding").reversed()) {

@@ -2,8 +2,8 @@ package io.mainstay.head.gateway;
 
 import io.mainstay.gateway.filter.CacheFilter;
 import io.mainstay.gateway.filter.CacheKey;
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.GatewayResponse;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.platform.Clock;
 
 import org.jspecify.annotations.Nullable;
@@ -89,7 +89,8 @@ final class ResponseCache {
             }
             CachedResponse old = routeCache.responses.put(key, cached);
             routeCache.bytes += cached.bytes(key) - (old == null ? 0 : old.bytes(key));
-            Iterator<Map.Entry<String, CachedResponse>> eldest = routeCache.responses.entrySet().iterator();
+            Iterator<Map.Entry<String, CachedResponse>> eldest =
+                    routeCache.responses.entrySet().iterator();
             while (routeCache.bytes > filter.maxBytes()) {
                 Map.Entry<String, CachedResponse> evicted = eldest.next();
                 routeCache.bytes -= evicted.getValue().bytes(evicted.getKey());

@@ -1,17 +1,17 @@
 package io.mainstay.head.gateway;
 
-import io.mainstay.gateway.filter.ResponseBodyFilter;
 import io.mainstay.gateway.filter.CacheFilter;
 import io.mainstay.gateway.filter.CacheKey;
-import io.mainstay.gateway.filter.FilterContext;
 import io.mainstay.gateway.filter.CompressFilter;
+import io.mainstay.gateway.filter.FilterContext;
 import io.mainstay.gateway.filter.IdempotencyRecorder;
+import io.mainstay.gateway.filter.ResponseBodyFilter;
 import io.mainstay.gateway.filter.RouteFilter;
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.GatewayResponse;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.route.Route;
-import io.mainstay.head.gateway.ResponseCache.CachedResponse;
 import io.mainstay.head.gateway.ResponseBodyEditor.UnreadableBodyException;
+import io.mainstay.head.gateway.ResponseCache.CachedResponse;
 import io.mainstay.head.gateway.http1.HopByHopHeaders;
 import io.mainstay.head.gateway.http1.ResponseHead;
 import io.netty.buffer.ByteBuf;
@@ -42,7 +42,8 @@ final class ResponseFilterChain implements AutoCloseable {
     private @Nullable ResponseCopy stored;
     private @Nullable GzipEncoder gzip;
 
-    ResponseFilterChain(ResponseWriter writer, ResponseCache cache, Route route, FilterContext call) {
+    ResponseFilterChain(
+            ResponseWriter writer, ResponseCache cache, Route route, FilterContext call) {
         this.writer = writer;
         this.cache = cache;
         this.route = route;
@@ -51,7 +52,8 @@ final class ResponseFilterChain implements AutoCloseable {
     }
 
     /// Responds from the cache if it has a fresh entry. Returns whether it responded.
-    static boolean serveFromCache(ResponseWriter writer, ResponseCache cache, Route route, FilterContext call) {
+    static boolean serveFromCache(
+            ResponseWriter writer, ResponseCache cache, Route route, FilterContext call) {
         CacheFilter filter = route.cache();
         if (filter == null
                 || !CacheFilter.isCacheableRequest(call.request())
@@ -63,7 +65,8 @@ final class ResponseFilterChain implements AutoCloseable {
 
     /// Responds with the last good response, if the route serves stale entries when its service
     /// fails. Returns whether it responded.
-    static boolean serveStale(ResponseWriter writer, ResponseCache cache, RouteContext routeContext) {
+    static boolean serveStale(
+            ResponseWriter writer, ResponseCache cache, RouteContext routeContext) {
         CacheFilter filter = routeContext.route().cache();
         return filter != null
                 && filter.staleMs() > 0
@@ -115,12 +118,15 @@ final class ResponseFilterChain implements AutoCloseable {
     }
 
     void onHead(ResponseHead upstreamHead) {
-        GatewayResponse response = new GatewayResponse(upstreamHead.status(), upstreamHead.fields());
+        GatewayResponse response =
+                new GatewayResponse(upstreamHead.status(), upstreamHead.fields());
         if (upstreamHead.hasHopByHopHeaders()) {
             HopByHopHeaders.remove(response.fields());
         }
         CacheFilter filter = route.cache();
-        if (filter != null && CacheFilter.isCacheableRequest(call.request()) && CacheFilter.isCacheableResponse(response)) {
+        if (filter != null
+                && CacheFilter.isCacheableRequest(call.request())
+                && CacheFilter.isCacheableResponse(response)) {
             response.fields().remove("content-length");
             cacheCopy =
                     new ResponseCopy(
@@ -146,7 +152,8 @@ final class ResponseFilterChain implements AutoCloseable {
                             new BodyAggregator(IdempotencyRecorder.MAX_BODY_BYTES));
         }
         CompressFilter compressFilter = route.compress();
-        if (compressFilter != null && compressFilter.shouldCompress(call.request(), response, upstreamHead.length())) {
+        if (compressFilter != null
+                && compressFilter.shouldCompress(call.request(), response, upstreamHead.length())) {
             response.fields().add("Vary", "Accept-Encoding");
             if (CompressFilter.acceptsGzip(call.request())) {
                 CompressFilter.markCompressed(response);
@@ -227,7 +234,10 @@ final class ResponseFilterChain implements AutoCloseable {
             writer.writeBody(gzip.finish());
         }
         if (stored != null) {
-            recordResponse(stored.status, stored.fields, stored.onBody.isTooLong() ? null : stored.onBody.bytes());
+            recordResponse(
+                    stored.status,
+                    stored.fields,
+                    stored.onBody.isTooLong() ? null : stored.onBody.bytes());
         }
         writer.finish(trailers);
         return "";
@@ -246,7 +256,8 @@ final class ResponseFilterChain implements AutoCloseable {
         recordResponse(response.status(), response.fields(), body);
         CompressFilter compressFilter = route.compress();
         byte[] sent = body;
-        if (compressFilter != null && compressFilter.shouldCompress(call.request(), response, body.length)) {
+        if (compressFilter != null
+                && compressFilter.shouldCompress(call.request(), response, body.length)) {
             response.fields().add("Vary", "Accept-Encoding");
             if (CompressFilter.acceptsGzip(call.request())) {
                 CompressFilter.markCompressed(response);
@@ -259,7 +270,8 @@ final class ResponseFilterChain implements AutoCloseable {
     private static byte[] compress(byte[] body) {
         try (GzipEncoder gzip = new GzipEncoder(PooledByteBufAllocator.DEFAULT, false)) {
             BodyAggregator all = new BodyAggregator(Integer.MAX_VALUE);
-            for (ByteBuf part : List.of(gzip.compress(Unpooled.wrappedBuffer(body)), gzip.finish())) {
+            for (ByteBuf part :
+                    List.of(gzip.compress(Unpooled.wrappedBuffer(body)), gzip.finish())) {
                 all.add(part);
                 part.release();
             }

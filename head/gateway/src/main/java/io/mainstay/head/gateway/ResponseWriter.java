@@ -1,8 +1,8 @@
 package io.mainstay.head.gateway;
 
 import io.mainstay.gateway.filter.DirectResponse;
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.GatewayResponse;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.head.gateway.http1.ResponseHead;
 import io.netty.buffer.ByteBuf;
 

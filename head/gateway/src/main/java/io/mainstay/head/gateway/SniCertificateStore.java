@@ -164,7 +164,9 @@ final class SniCertificateStore implements Mapping<String, SslContext> {
             List<String> names = dnsNames(pair.chain().getFirst());
             LOG.info("Loaded gateway TLS certificate {} for {}", keys.certificate(), names);
             return new Entry(stamp, names, context);
-        } catch (TlsKeyMaterial.InvalidFileException | SSLException | CertificateParsingException e) {
+        } catch (TlsKeyMaterial.InvalidFileException
+                | SSLException
+                | CertificateParsingException e) {
             LOG.error(
                     "{}{}",
                     e.getMessage(),

@@ -2,11 +2,11 @@ package io.mainstay.head.gateway;
 
 import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.head.gateway.http1.ResponseHead;
-import io.mainstay.head.gateway.upstream.UpstreamListener;
 import io.mainstay.head.gateway.upstream.BackendInstance;
+import io.mainstay.head.gateway.upstream.UpstreamChannel;
 import io.mainstay.head.gateway.upstream.UpstreamFailure;
 import io.mainstay.head.gateway.upstream.UpstreamFailure.Cause;
-import io.mainstay.head.gateway.upstream.UpstreamChannel;
+import io.mainstay.head.gateway.upstream.UpstreamListener;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.ScheduledFuture;
 
@@ -25,7 +25,11 @@ final class UpstreamAttempt implements UpstreamListener {
     private boolean responded;
     private boolean ended;
 
-    UpstreamAttempt(BackendInstance backend, UpstreamDispatcher dispatcher, RequestBodyBuffer body, UpstreamDispatcher.ResponseHandler handler) {
+    UpstreamAttempt(
+            BackendInstance backend,
+            UpstreamDispatcher dispatcher,
+            RequestBodyBuffer body,
+            UpstreamDispatcher.ResponseHandler handler) {
         this.backend = backend;
         this.dispatcher = dispatcher;
         this.body = body;
@@ -91,7 +95,9 @@ final class UpstreamAttempt implements UpstreamListener {
             abort();
             connection = null;
             dispatcher.onAttemptFailed(
-                    new UpstreamFailure(Cause.TIMEOUT, "did not respond within " + timeoutMs + " ms"), this);
+                    new UpstreamFailure(
+                            Cause.TIMEOUT, "did not respond within " + timeoutMs + " ms"),
+                    this);
         }
     }
 

@@ -3,15 +3,15 @@ package io.mainstay.head.gateway;
 import io.mainstay.gateway.filter.HedgeFilter;
 import io.mainstay.gateway.filter.RetryFilter;
 import io.mainstay.gateway.filter.TargetUrl;
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.route.Route;
 import io.mainstay.gateway.route.WorstCaseLatency;
 import io.mainstay.head.gateway.http1.ResponseHead;
 import io.mainstay.head.gateway.upstream.BackendInstance;
+import io.mainstay.head.gateway.upstream.UpstreamChannel;
 import io.mainstay.head.gateway.upstream.UpstreamFailure;
 import io.mainstay.head.gateway.upstream.UpstreamFailure.Cause;
-import io.mainstay.head.gateway.upstream.UpstreamChannel;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
@@ -239,7 +239,8 @@ final class UpstreamDispatcher {
         RetryFilter retry = spec.route.retry();
         boolean stale = last.isStale();
         if (!stale) {
-            last.backend().recordFailure(failure.cause().isBeforeSending(), resources.clock().nanoTime());
+            last.backend()
+                    .recordFailure(failure.cause().isBeforeSending(), resources.clock().nanoTime());
         }
         if (continueWithOtherAttempt(last)) {
             return;
@@ -293,7 +294,9 @@ final class UpstreamDispatcher {
         long elapsedMs = (resources.clock().nanoTime() - startNanos) / 1_000_000;
         DeadlineHeaders.writeHeaders(
                 spec.request.fields(),
-                spec.remainingMs == DeadlineHeaders.NONE ? DeadlineHeaders.NONE : spec.remainingMs - elapsedMs,
+                spec.remainingMs == DeadlineHeaders.NONE
+                        ? DeadlineHeaders.NONE
+                        : spec.remainingMs - elapsedMs,
                 // Failed connects do not count as attempts, since those instances received nothing.
                 1 + retries + (parallelAttempt == null ? 0 : 1));
         channel.sendHead(

@@ -2,8 +2,8 @@ package io.mainstay.head.gateway;
 
 import io.mainstay.gateway.filter.FilterContext;
 import io.mainstay.gateway.filter.TargetUrl;
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.route.Route;
 import io.mainstay.gateway.route.Router;
 import io.mainstay.head.gateway.http1.RequestHead;
@@ -60,13 +60,19 @@ final class UpstreamRequest {
 
     /// Returns the time in milliseconds left for the response to start, or [DeadlineHeaders#NONE].
     long timeoutMs(Route route, long elapsedNanos) {
-        return Math.max(0, DeadlineHeaders.remainingMs(callerTimeoutMs, route, elapsedNanos / 1_000_000));
+        return Math.max(
+                0, DeadlineHeaders.remainingMs(callerTimeoutMs, route, elapsedNanos / 1_000_000));
     }
 
     /// Rewrites the request for the service, and mirrors it if the route says so.
     ///
     /// @return a dispatcher that is not started yet
-    UpstreamDispatcher prepare(TargetUrl url, Route route, FilterContext call, long timeoutMs, UpstreamDispatcher.ResponseHandler handler) {
+    UpstreamDispatcher prepare(
+            TargetUrl url,
+            Route route,
+            FilterContext call,
+            long timeoutMs,
+            UpstreamDispatcher.ResponseHandler handler) {
         if (call.target() != null) {
             // A filter chose the complete URL.
             int queryStart = url.path().indexOf('?');
@@ -81,7 +87,14 @@ final class UpstreamRequest {
         mirror(route, call);
         return new UpstreamDispatcher(
                 new UpstreamDispatcher.Spec(
-                        request, route, url, host, head.upgrade(), head.hasHopByHopHeaders(), timeoutMs, callerRetries),
+                        request,
+                        route,
+                        url,
+                        host,
+                        head.upgrade(),
+                        head.hasHopByHopHeaders(),
+                        timeoutMs,
+                        callerRetries),
                 body,
                 resources,
                 loop,

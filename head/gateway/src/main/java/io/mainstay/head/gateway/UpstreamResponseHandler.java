@@ -3,9 +3,9 @@ package io.mainstay.head.gateway;
 import io.mainstay.gateway.filter.CircuitBreakerFilter;
 import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.head.gateway.http1.ResponseHead;
+import io.mainstay.head.gateway.upstream.UpstreamChannel;
 import io.mainstay.head.gateway.upstream.UpstreamFailure;
 import io.mainstay.head.gateway.upstream.UpstreamFailure.Cause;
-import io.mainstay.head.gateway.upstream.UpstreamChannel;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,11 @@ final class UpstreamResponseHandler implements UpstreamDispatcher.ResponseHandle
     /// filter.
     private boolean clientDisconnected;
 
-    UpstreamResponseHandler(ProxyExchange exchange, ResponseWriter writer, DownstreamClient client, ResponseCache cache) {
+    UpstreamResponseHandler(
+            ProxyExchange exchange,
+            ResponseWriter writer,
+            DownstreamClient client,
+            ResponseCache cache) {
         this.exchange = exchange;
         this.writer = writer;
         this.client = client;
@@ -45,11 +49,14 @@ final class UpstreamResponseHandler implements UpstreamDispatcher.ResponseHandle
         CircuitBreakerFilter breakerFilter = routeContext.route().breaker();
         if (breakerFilter != null && breakerFilter.statuses().contains(head.status())) {
             routeContext.abortUpstream();
-            onFailure(new UpstreamFailure(Cause.BAD_RESPONSE, "responded with status " + head.status()));
+            onFailure(
+                    new UpstreamFailure(
+                            Cause.BAD_RESPONSE, "responded with status " + head.status()));
             return;
         }
         exchange.discardRequestBody();
-        ResponseFilterChain chain = new ResponseFilterChain(writer, cache, routeContext.route(), routeContext.call());
+        ResponseFilterChain chain =
+                new ResponseFilterChain(writer, cache, routeContext.route(), routeContext.call());
         filterChain = chain;
         chain.onHead(head);
         if (head.status() == 101) {
@@ -114,7 +121,9 @@ final class UpstreamResponseHandler implements UpstreamDispatcher.ResponseHandle
     /// Whether the idempotency filter records the response, even if the client disconnects.
     boolean isRecorded() {
         RouteContext routeContext = exchange.routeContext();
-        return filterChain != null ? filterChain.isRecorded() : routeContext != null && routeContext.isRecorded();
+        return filterChain != null
+                ? filterChain.isRecorded()
+                : routeContext != null && routeContext.isRecorded();
     }
 
     /// Notes that the client has disconnected while the response is still needed.

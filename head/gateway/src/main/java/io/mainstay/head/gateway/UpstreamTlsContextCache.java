@@ -117,7 +117,8 @@ final class UpstreamTlsContextCache {
                     all.addAll(Arrays.asList(trustManager.getAcceptedIssuers()));
                 }
             }
-            all.addAll(TlsKeyMaterial.readCertificates(GatewayHeadFactory.SERVICE_CA.key(), caFile));
+            all.addAll(
+                    TlsKeyMaterial.readCertificates(GatewayHeadFactory.SERVICE_CA.key(), caFile));
         } catch (TlsKeyMaterial.InvalidFileException unusable) {
             LOG.error("{}", unusable.getMessage());
         } catch (GeneralSecurityException e) {

@@ -2,10 +2,10 @@ package io.mainstay.head.gateway;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.CreateMode;
+import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.tree.Znode;
 import io.mainstay.gateway.filter.DirectResponse;
 import io.mainstay.gateway.filter.IdempotencyStore;
@@ -148,10 +148,12 @@ final class ZnodeIdempotencyStore implements IdempotencyStore {
         Entry entry = Entry.of(data);
         if (entry.response != null) {
             claim.complete(new Claim.Completed(entry.fingerprint, entry.response));
-        } else if (!entry.fingerprint.equals(fingerprint) || deadlineNanos - clock.nanoTime() <= 0) {
+        } else if (!entry.fingerprint.equals(fingerprint)
+                || deadlineNanos - clock.nanoTime() <= 0) {
             claim.complete(new Claim.InProgress(entry.fingerprint));
         } else {
-            Executor delayed = CompletableFuture.delayedExecutor(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
+            Executor delayed =
+                    CompletableFuture.delayedExecutor(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
             delayed.execute(() -> pollResponse(id, fingerprint, ttlMs, deadlineNanos, claim));
         }
     }

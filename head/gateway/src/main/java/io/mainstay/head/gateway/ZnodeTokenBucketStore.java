@@ -2,10 +2,10 @@ package io.mainstay.head.gateway;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.CreateMode;
+import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.tree.Znode;
 import io.mainstay.gateway.filter.SharedTokenBuckets;
 import io.mainstay.platform.Clock;
@@ -91,11 +91,16 @@ final class ZnodeTokenBucketStore implements SharedTokenBuckets {
             granted.complete(attempts == MAX_ATTEMPTS ? UNAVAILABLE : 0L);
             return;
         }
-        byte[] remaining = new Bucket(bucket.milliTokens - taken * 1_000, bucket.updatedAtMs).bytes();
+        byte[] remaining =
+                new Bucket(bucket.milliTokens - taken * 1_000, bucket.updatedAtMs).bytes();
         ZnodeChange change =
                 znode == null
                         ? new ZnodeChange.Create(
-                                path, remaining, GatewayZnodes.GATEWAY_ONLY_ACL, CreateMode.TTL, ttlMs(rate, burst))
+                                path,
+                                remaining,
+                                GatewayZnodes.GATEWAY_ONLY_ACL,
+                                CreateMode.TTL,
+                                ttlMs(rate, burst))
                         : new ZnodeChange.SetData(path, remaining, znode.version());
         Runnable retry = () -> take(path, rate, burst, requested, attempts + 1, granted);
         coordination.write(

@@ -320,7 +320,8 @@ class BodyFiltersTest {
             assertThat(text(again)).isEqualTo("order 1");
             assertThat(again.headers().firstValue("x-id")).contains("9");
             assertThat(again.headers().firstValue("idempotency-replayed")).contains("true");
-            assertThat(send("POST", "/o", "b", "Idempotency-Key", "k1").statusCode()).isEqualTo(422);
+            assertThat(send("POST", "/o", "b", "Idempotency-Key", "k1").statusCode())
+                    .isEqualTo(422);
             assertThat(text(send("POST", "/o", "a", "Idempotency-Key", "k2"))).isEqualTo("order 2");
             assertThat(text(send("POST", "/o", "a"))).isEqualTo("order 3");
 

@@ -46,7 +46,9 @@ final class BufferLeakDetector implements AutoCloseable {
 
     /// Gives each leak a unique hint, since the detector reports identical leaks only once.
     private static void leakOneBuffer() {
-        PooledByteBufAllocator.DEFAULT.buffer(1).touch("the " + DELIBERATE_LEAKS.incrementAndGet() + "th");
+        PooledByteBufAllocator.DEFAULT
+                .buffer(1)
+                .touch("the " + DELIBERATE_LEAKS.incrementAndGet() + "th");
     }
 
     private List<String> texts(boolean deliberate) {

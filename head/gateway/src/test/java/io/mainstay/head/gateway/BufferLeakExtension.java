@@ -20,7 +20,8 @@ public final class BufferLeakExtension implements BeforeAllCallback, AfterAllCal
 
     @Override
     public void afterAll(ExtensionContext context) {
-        BufferLeakDetector leaks = context.getStore(NAMESPACE).remove(context.getUniqueId(), BufferLeakDetector.class);
+        BufferLeakDetector leaks =
+                context.getStore(NAMESPACE).remove(context.getUniqueId(), BufferLeakDetector.class);
         if (leaks != null) {
             try (leaks) {
                 assertThat(leaks.findLeaks()).as("buffers that were lost").isEmpty();

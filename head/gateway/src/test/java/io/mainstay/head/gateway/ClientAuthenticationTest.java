@@ -103,7 +103,8 @@ class ClientAuthenticationTest {
         String body = "hello";
         assertThat(signed("s3", body, body, 0)).startsWith("HTTP/1.1 200").endsWith("hello");
         assertThat(signed("s4", body, body, 0)).contains("request signature is invalid");
-        assertThat(signed("s3", body, "jello", 0)).contains("Digest header does not match the request body");
+        assertThat(signed("s3", body, "jello", 0))
+                .contains("Digest header does not match the request body");
         assertThat(signed("s3", body, body, 600)).contains("five minutes");
         assertThat(get("/signed", basic("bob:pass:word"))).startsWith("HTTP/1.1 401");
         assertThat(

@@ -31,7 +31,8 @@ class ClientTrustManagerTest {
         assertThatThrownBy(() -> check(authority, revoked, bob))
                 .isInstanceOf(CertificateException.class);
         SniCertificateStore port =
-                new SniCertificateStore(new TlsKeyFiles(authority, keys.key("ann")), null, authority, revoked);
+                new SniCertificateStore(
+                        new TlsKeyFiles(authority, keys.key("ann")), null, authority, revoked);
         SslContext before = port.map("localhost");
         assertThat(port.reload()).isFalse();
 
@@ -46,11 +47,13 @@ class ClientTrustManagerTest {
         assertThatThrownBy(() -> check(authority, revoked, ann))
                 .isInstanceOf(TlsKeyMaterial.InvalidFileException.class)
                 .hasMessageStartingWith("gateway-tls.client-revoked: ")
-                .hasMessageEndingWith("contains a revocation list from CN=bob, which is not a trusted CA");
+                .hasMessageEndingWith(
+                        "contains a revocation list from CN=bob, which is not a trusted CA");
     }
 
     private static void check(Path authority, Path revoked, X509Certificate client)
             throws Exception {
-        ClientTrustManager.of(authority, revoked).checkClientTrusted(new X509Certificate[] {client}, "EC");
+        ClientTrustManager.of(authority, revoked)
+                .checkClientTrusted(new X509Certificate[] {client}, "EC");
     }
 }

@@ -190,7 +190,9 @@ class FaultsUnderLoadTest {
                                             () -> {
                                                 int failed = 0;
                                                 while (untilNanos - System.nanoTime() > 0) {
-                                                    failed += sendRequests(gateway, REQUESTS, 20).size();
+                                                    failed +=
+                                                            sendRequests(gateway, REQUESTS, 20)
+                                                                    .size();
                                                 }
                                                 return failed;
                                             }));

@@ -3,13 +3,13 @@ package io.mainstay.head.gateway;
 import io.mainstay.gateway.api.Gateway;
 import io.mainstay.gateway.api.GatewayOutcome;
 import io.mainstay.gateway.api.PlanVersion;
+import io.mainstay.gateway.filter.BulkheadRegistry;
 import io.mainstay.gateway.filter.DirectResponse;
-import io.mainstay.gateway.filter.SharedTokenBuckets;
-import io.mainstay.gateway.filter.TokenLeaseCache;
-import io.mainstay.gateway.filter.LocalRateLimiter;
 import io.mainstay.gateway.filter.FilterServices;
 import io.mainstay.gateway.filter.IdempotencyStore;
-import io.mainstay.gateway.filter.BulkheadRegistry;
+import io.mainstay.gateway.filter.LocalRateLimiter;
+import io.mainstay.gateway.filter.SharedTokenBuckets;
+import io.mainstay.gateway.filter.TokenLeaseCache;
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.plan.RoutePlan;
@@ -17,18 +17,18 @@ import io.mainstay.gateway.route.RouteMetrics;
 import io.mainstay.gateway.route.Router;
 import io.mainstay.gateway.route.RouterBuilder;
 import io.mainstay.head.base.Endpoint;
-import io.mainstay.head.gateway.upstream.UpstreamLoadBalancer;
 import io.mainstay.head.gateway.upstream.UpstreamAddressGuard;
 import io.mainstay.head.gateway.upstream.UpstreamConnectionPool;
+import io.mainstay.head.gateway.upstream.UpstreamLoadBalancer;
 import io.mainstay.head.tcp.TcpLimits;
 import io.mainstay.head.tcp.TcpPort;
 import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
-import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
 
 import java.io.IOException;
@@ -98,7 +98,8 @@ final class GatewayFixture implements AutoCloseable {
                                 new LocalRateLimiter(clock),
                                 new TokenLeaseCache(
                                         (_, _, _, _) ->
-                                                CompletableFuture.completedFuture(SharedTokenBuckets.UNAVAILABLE),
+                                                CompletableFuture.completedFuture(
+                                                        SharedTokenBuckets.UNAVAILABLE),
                                         clock),
                                 keys,
                                 replies,
@@ -116,7 +117,8 @@ final class GatewayFixture implements AutoCloseable {
                         new AtomicInteger(),
                         new AccessLog(false),
                         clock);
-        EventLoopResourceRegistry loops = new EventLoopResourceRegistry(shared.poolContext(), platform.random());
+        EventLoopResourceRegistry loops =
+                new EventLoopResourceRegistry(shared.poolContext(), platform.random());
         clients = () -> new Http1ClientConnection(shared, loops);
         endpoint = server.listen(new TcpPort("gateway", "http", "127.0.0.1", 0, null), clients);
     }

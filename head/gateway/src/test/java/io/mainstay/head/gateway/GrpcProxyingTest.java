@@ -78,11 +78,13 @@ class GrpcProxyingTest {
     void open() throws IOException {
         gateway = new GatewayFixture(directory);
         server =
-                NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", ReservedLoopbackPorts.reserve()))
+                NettyServerBuilder.forAddress(
+                                new InetSocketAddress("127.0.0.1", ReservedLoopbackPorts.reserve()))
                         .addService(
                                 ServerServiceDefinition.builder("shop.Orders")
                                         .addMethod(
-                                                ONE, ServerCalls.asyncUnaryCall(GrpcProxyingTest::one))
+                                                ONE,
+                                                ServerCalls.asyncUnaryCall(GrpcProxyingTest::one))
                                         .addMethod(
                                                 MANY,
                                                 ServerCalls.asyncServerStreamingCall(
@@ -219,7 +221,8 @@ class GrpcProxyingTest {
                         .addService(
                                 ServerServiceDefinition.builder("shop.Orders")
                                         .addMethod(
-                                                ONE, ServerCalls.asyncUnaryCall(GrpcProxyingTest::one))
+                                                ONE,
+                                                ServerCalls.asyncUnaryCall(GrpcProxyingTest::one))
                                         .build())
                         .build()
                         .start();

@@ -54,7 +54,8 @@ class H2SpecTest {
                                     Integer.toString(gateway.port()))
                             .redirectErrorStream(true)
                             .start();
-            String output = new String(cases.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            String output =
+                    new String(cases.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             cases.waitFor();
             assertThat(output).contains("147 tests, ");
             assertThat(

@@ -205,7 +205,9 @@ class Http2ProtocolErrorsTest {
                     "a",
                     one[2],
                     one[3]);
-            assertThat(awaitStreamEnd(stream)).as(one[1] + " " + one[2]).isIn(PROTOCOL_ERROR, RESPONDED);
+            assertThat(awaitStreamEnd(stream))
+                    .as(one[1] + " " + one[2])
+                    .isIn(PROTOCOL_ERROR, RESPONDED);
             stream += 2;
         }
         assertThat(service.heads()).isEmpty();

@@ -106,7 +106,9 @@ class HttpProxyingTest {
     @Test
     void headRequestsAndHttp10ClientsGetSuitableFraming() throws Exception {
         gateway.route("all", echo.url());
-        assertThat(gateway.sendAndRead("HEAD /a HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n", 1))
+        assertThat(
+                        gateway.sendAndRead(
+                                "HEAD /a HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n", 1))
                 .startsWith("HTTP/1.1 200 OK")
                 .contains("Content-Length: 17")
                 .contains("Connection: close");
@@ -280,7 +282,8 @@ class HttpProxyingTest {
             assertThat(gateway.sendAndRead(get, 1)).endsWith(first.substring(first.indexOf('{')));
             assertThat(gateway.sendAndRead(get.replace("Host", "Cookie: u=1\r\nHost"), 1))
                     .contains("\"n\":2,");
-            assertThat(gateway.sendAndRead(get.replace("/a", "/b"), 1)).endsWith("\r\n\r\n{\"n\":3}");
+            assertThat(gateway.sendAndRead(get.replace("/a", "/b"), 1))
+                    .endsWith("\r\n\r\n{\"n\":3}");
         }
     }
 

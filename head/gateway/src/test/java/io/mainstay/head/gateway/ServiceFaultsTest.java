@@ -86,7 +86,11 @@ class ServiceFaultsTest {
                 service(
                         (_, _, in, out) ->
                                 ok(out, new String(in.readNBytes(5), StandardCharsets.US_ASCII)));
-        gateway.service("ORDERS", ReservedLoopbackPorts.reserve(), alive.port(), ReservedLoopbackPorts.reserve());
+        gateway.service(
+                "ORDERS",
+                ReservedLoopbackPorts.reserve(),
+                alive.port(),
+                ReservedLoopbackPorts.reserve());
         gateway.route("all", "lb://orders");
         for (int i = 0; i < 20; i++) {
             assertThat(gateway.sendAndRead(POST, 1)).startsWith("HTTP/1.1 200 ").endsWith("hello");
@@ -191,7 +195,8 @@ class ServiceFaultsTest {
         for (int i = 0; i < 10; i++) {
             assertThat(gateway.sendAndRead(GET, 1)).endsWith("fine");
         }
-        assertThat(gateway.sendAndRead(POST, 1) + gateway.sendAndRead(POST, 1)).contains("HTTP/1.1 503 Service");
+        assertThat(gateway.sendAndRead(POST, 1) + gateway.sendAndRead(POST, 1))
+                .contains("HTTP/1.1 503 Service");
     }
 
     @Test
@@ -213,7 +218,9 @@ class ServiceFaultsTest {
         assertThat(gateway.sendAndRead(GET, 1)).endsWith("good");
         once.close();
         String noCacheRequest = GET.replace("Host", "Cache-Control: no-cache\r\nHost");
-        assertThat(gateway.sendAndRead(noCacheRequest, 1)).startsWith("HTTP/1.1 200 ").endsWith("good");
+        assertThat(gateway.sendAndRead(noCacheRequest, 1))
+                .startsWith("HTTP/1.1 200 ")
+                .endsWith("good");
         assertThat(gateway.sendAndRead(GET.replace("/x", "/y"), 1)).startsWith("HTTP/1.1 502 ");
     }
 
@@ -222,9 +229,14 @@ class ServiceFaultsTest {
         ScriptedService service = service((_, _, _, out) -> ok(out, "good"));
         gateway.route("few", service.url(), "Path=/x", "Quota=2, 1h")
                 .route("even", service.url(), "Pace=1000, 0");
-        assertThat(gateway.sendAndRead(GET, 1)).contains("RateLimit-Policy: \"default\";q=2;w=3600");
-        assertThat(gateway.sendAndRead(GET, 1)).contains("RateLimit: \"default\";r=0;t=").endsWith("good");
-        assertThat(gateway.sendAndRead(GET, 1)).startsWith("HTTP/1.1 429 ").contains("Retry-After: ");
+        assertThat(gateway.sendAndRead(GET, 1))
+                .contains("RateLimit-Policy: \"default\";q=2;w=3600");
+        assertThat(gateway.sendAndRead(GET, 1))
+                .contains("RateLimit: \"default\";r=0;t=")
+                .endsWith("good");
+        assertThat(gateway.sendAndRead(GET, 1))
+                .startsWith("HTTP/1.1 429 ")
+                .contains("Retry-After: ");
         assertThat(gateway.sendAndRead(GET.replace("/x", "/y"), 1)).endsWith("good");
     }
 }

@@ -102,7 +102,8 @@ record ThirdPartyServer(Process process, int port) implements AutoCloseable {
 
     /// Returns once the server listens. If the program is not installed, the test is skipped,
     /// except in CI.
-    static ThirdPartyServer start(Kind kind, Path directory) throws IOException, InterruptedException {
+    static ThirdPartyServer start(Kind kind, Path directory)
+            throws IOException, InterruptedException {
         if (!Files.exists(kind.program)) {
             Assumptions.assumeTrue(
                     System.getenv("MAINSTAY_CI") != null, "there is no " + kind.program);

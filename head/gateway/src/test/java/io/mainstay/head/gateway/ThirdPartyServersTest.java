@@ -72,13 +72,17 @@ class ThirdPartyServersTest {
                     // The next requests on the same connections must get their own responses.
                     for (int next = 0; next < 3; next++) {
                         send(client, "GET /next" + next + " HTTP/1.1\r\nHost: a\r\n\r\n");
-                        assertThat(seen(readFinalResponse(client))).as(request).isEqualTo("GET /next" + next);
+                        assertThat(seen(readFinalResponse(client)))
+                                .as(request)
+                                .isEqualTo("GET /next" + next);
                     }
                 }
             }
             assertThat(understood).isEqualTo(meant);
             for (String bad : AmbiguousRequestsTest.BAD) {
-                assertThat(gateway.sendAndRead(bad, 2)).as(bad).doesNotContainIgnoringCase("x-seen");
+                assertThat(gateway.sendAndRead(bad, 2))
+                        .as(bad)
+                        .doesNotContainIgnoringCase("x-seen");
                 assertThat(seen(gateway.sendAndRead("GET /good HTTP/1.1\r\nHost: a\r\n\r\n", 1)))
                         .as(bad)
                         .isEqualTo("GET /good");

@@ -65,7 +65,8 @@ public final class GrpcHead implements Head {
     private final Handle ticker;
     private final OpenRegistryStreams openStreams;
 
-    private GrpcHead(GrpcHeadConfig config, Server server, Handle ticker, OpenRegistryStreams openStreams) {
+    private GrpcHead(
+            GrpcHeadConfig config, Server server, Handle ticker, OpenRegistryStreams openStreams) {
         this.config = config;
         this.server = server;
         this.ticker = ticker;
@@ -128,7 +129,8 @@ public final class GrpcHead implements Head {
         } catch (SSLException | IllegalArgumentException invalid) {
             throw unavailable(config, invalid);
         } catch (IOException bindFailure) {
-            throw unavailable(config, bindFailure.getCause() == null ? bindFailure : bindFailure.getCause());
+            throw unavailable(
+                    config, bindFailure.getCause() == null ? bindFailure : bindFailure.getCause());
         }
         Handle ticker =
                 platform.threads()

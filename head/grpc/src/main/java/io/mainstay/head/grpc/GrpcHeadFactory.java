@@ -55,7 +55,9 @@ public final class GrpcHeadFactory implements HeadFactory {
                         PortAuthenticator.of(context, AuthPort.GRPC),
                         context.platform());
         context.meters()
-                .gauge(Metric.of("mainstay.push.streams", "Open gRPC registry streams"), head::streams);
+                .gauge(
+                        Metric.of("mainstay.push.streams", "Open gRPC registry streams"),
+                        head::streams);
         return head;
     }
 }

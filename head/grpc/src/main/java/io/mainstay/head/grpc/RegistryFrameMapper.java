@@ -1,10 +1,10 @@
 package io.mainstay.head.grpc;
 
 import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.RegisteredInstance.Endpoint;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.RegisteredInstance.Endpoint;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.push.ServiceDelta;
 import io.mainstay.registry.session.RegistrySession;
 import io.mainstay.registry.v1.Beat;

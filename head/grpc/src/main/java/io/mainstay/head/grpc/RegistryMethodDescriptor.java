@@ -36,11 +36,13 @@ final class RegistryMethodDescriptor {
 
         @Override
         public byte[] parse(InputStream stream) {
-            throw new UnsupportedOperationException("The server only sends these frames and never parses them");
+            throw new UnsupportedOperationException(
+                    "The server only sends these frames and never parses them");
         }
     }
 
-    private static final class KnownLengthStream extends ByteArrayInputStream implements KnownLength {
+    private static final class KnownLengthStream extends ByteArrayInputStream
+            implements KnownLength {
         KnownLengthStream(byte[] bytes) {
             super(bytes);
         }

@@ -4,22 +4,22 @@ import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.AuthCredentials;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.base.AuthResult;
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.ServiceRegistry;
-import io.mainstay.registry.push.ServiceDelta;
-import io.mainstay.registry.push.PushEngine;
 import io.mainstay.registry.push.InstanceSelector;
+import io.mainstay.registry.push.PushEngine;
 import io.mainstay.registry.push.PushSubscriber;
 import io.mainstay.registry.push.PushSubscription;
-import io.mainstay.registry.session.RegistrySessionConnection;
+import io.mainstay.registry.push.ServiceDelta;
 import io.mainstay.registry.session.RegistrySession;
+import io.mainstay.registry.session.RegistrySessionConnection;
 import io.mainstay.registry.session.RegistrySessionManager;
 import io.mainstay.registry.v1.ClientFrame;
 import io.mainstay.registry.v1.Hello;
@@ -45,7 +45,8 @@ import java.util.Map;
 /// Frames are handled one at a time: the next is requested after the previous one is handled, and
 /// none while credentials are being checked. When the call ends, for any reason, the session enters
 /// its grace period.
-final class RegistryStream extends ServerCall.Listener<ClientFrame> implements RegistrySessionConnection {
+final class RegistryStream extends ServerCall.Listener<ClientFrame>
+        implements RegistrySessionConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(RegistryStream.class);
 
@@ -95,7 +96,8 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
     }
 
     private static @Nullable String address(@Nullable SocketAddress socket) {
-        return socket instanceof InetSocketAddress knownRevision && knownRevision.getAddress() != null
+        return socket instanceof InetSocketAddress knownRevision
+                        && knownRevision.getAddress() != null
                 ? knownRevision.getAddress().getHostAddress()
                 : null;
     }
@@ -125,7 +127,8 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
         call.request(1);
     }
 
-    private void handleFrame(RegistrySession current, ClientFrame frame) throws FrameRejectedException {
+    private void handleFrame(RegistrySession current, ClientFrame frame)
+            throws FrameRejectedException {
         switch (frame.getFrameCase()) {
             case BEAT -> {
                 if (frame.getBeat().getAnswer()) {
@@ -145,7 +148,8 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
             case DRAIN -> current.drain(responder(frame.getDrain().getRequestId()));
             case SUBSCRIBE -> subscribe(current, frame.getSubscribe());
             case UNSUBSCRIBE -> {
-                PushSubscription old = subscriptions.remove(upper(frame.getUnsubscribe().getService()));
+                PushSubscription old =
+                        subscriptions.remove(upper(frame.getUnsubscribe().getService()));
                 if (old != null) {
                     old.close();
                 }
@@ -168,10 +172,12 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
         }
     }
 
-    private void register(RegistrySession current, ClientFrame frame) throws FrameRejectedException {
+    private void register(RegistrySession current, ClientFrame frame)
+            throws FrameRejectedException {
         requireRegisterPermission();
         long requestId = frame.getRegister().getRequestId();
-        InstanceRegistration registration = RegistryFrameMapper.registration(current, frame.getRegister().getInstance());
+        InstanceRegistration registration =
+                RegistryFrameMapper.registration(current, frame.getRegister().getInstance());
         if (!current.hasRoomFor(registration.key(), GrpcLimits.MAX_INSTANCES)) {
             send(
                     RegistryFrameMapper.result(
@@ -197,7 +203,8 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
         return outcome -> send(RegistryFrameMapper.result(requestId, outcome));
     }
 
-    private void subscribe(RegistrySession current, Subscribe request) throws FrameRejectedException {
+    private void subscribe(RegistrySession current, Subscribe request)
+            throws FrameRejectedException {
         String service = upper(request.getService());
         if (service.isBlank() || service.length() > 256) {
             throw new FrameRejectedException(
@@ -227,7 +234,12 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
         PushSubscription created =
                 context.push()
                         .subscribe(
-                                current.namespace(), service, selector, knownRevision, clientName, new StreamSubscriber());
+                                current.namespace(),
+                                service,
+                                selector,
+                                knownRevision,
+                                clientName,
+                                new StreamSubscriber());
         if (created == null) {
             throw tooManySelectors(service);
         }
@@ -277,17 +289,21 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
     }
 
     private void closeAsBusy() {
-        close(Status.UNAVAILABLE.withDescription("Too many password checks are pending; try again."));
+        close(
+                Status.UNAVAILABLE.withDescription(
+                        "Too many password checks are pending; try again."));
     }
 
     private void openSession(Hello hello, ClientPrincipal principal) throws FrameRejectedException {
         ValidatedHello validated = ValidatedHello.of(hello);
         if (!principal.canAccess(validated.namespace())) {
             throw new FrameRejectedException(
-                    Status.PERMISSION_DENIED, wrongNamespaceMessage(principal, validated.namespace()));
+                    Status.PERMISSION_DENIED,
+                    wrongNamespaceMessage(principal, validated.namespace()));
         }
         if (!RegistryStreamAuthorizer.mayConnect(principal)) {
-            throw new FrameRejectedException(Status.PERMISSION_DENIED, messagingOnlyMessage(principal));
+            throw new FrameRejectedException(
+                    Status.PERMISSION_DENIED, messagingOnlyMessage(principal));
         }
         mayRegister = RegistryStreamAuthorizer.mayRegister(principal);
         sameCluster = hello.getClusterId().equals(context.config().clusterId());
@@ -354,7 +370,11 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
     }
 
     private static String wrongNamespaceMessage(ClientPrincipal principal, String namespace) {
-        return "User '%s' is not authorized for namespace '%s' (allowed: %s)".formatted(principal.displayName(), namespace, String.join(", ", principal.namespaces()));
+        return "User '%s' is not authorized for namespace '%s' (allowed: %s)"
+                .formatted(
+                        principal.displayName(),
+                        namespace,
+                        String.join(", ", principal.namespaces()));
     }
 
     private static String messagingOnlyMessage(ClientPrincipal principal) {
@@ -368,7 +388,8 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
         authorizer.reauthenticateIfChanged(
                 verdict -> {
                     switch (verdict) {
-                        case AuthResult.Granted(ClientPrincipal principal) -> recheckPermissions(principal);
+                        case AuthResult.Granted(ClientPrincipal principal) ->
+                                recheckPermissions(principal);
                         case AuthResult.Denied denied ->
                                 close(
                                         Status.UNAUTHENTICATED.withDescription(
@@ -395,7 +416,8 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
         } else if (mayRegister && !mayRegisterNow) {
             close(
                     Status.PERMISSION_DENIED.withDescription(
-                            "User '%s' now has read-only access.".formatted(principal.displayName())));
+                            "User '%s' now has read-only access."
+                                    .formatted(principal.displayName())));
         } else {
             mayRegister = mayRegisterNow;
         }
@@ -439,14 +461,17 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame> implements R
 
     @Override
     public void onReplaced() {
-        close(Status.ABORTED.withDescription("The client resumed its session on another connection."));
+        close(
+                Status.ABORTED.withDescription(
+                        "The client resumed its session on another connection."));
     }
 
     /// Closes a stream that did not send Hello in time.
     void onHelloTimeout() {
         close(
                 Status.DEADLINE_EXCEEDED.withDescription(
-                        "No Hello frame received within %d s.".formatted(GrpcLimits.HELLO_TIMEOUT_MS / 1_000)));
+                        "No Hello frame received within %d s."
+                                .formatted(GrpcLimits.HELLO_TIMEOUT_MS / 1_000)));
     }
 
     private synchronized void close(Status status) {

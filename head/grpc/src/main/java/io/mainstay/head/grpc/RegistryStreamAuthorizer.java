@@ -1,10 +1,10 @@
 package io.mainstay.head.grpc;
 
-import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.AuthCredentials;
-import io.mainstay.head.base.GuestRule;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.base.AuthResult;
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.base.GuestRule;
 
 import org.jspecify.annotations.Nullable;
 

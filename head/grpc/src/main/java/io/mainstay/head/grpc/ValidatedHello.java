@@ -8,15 +8,18 @@ import io.mainstay.registry.session.RegistrySessionTerms;
 import io.mainstay.registry.v1.Hello;
 
 /// A Hello frame with its fields validated and its defaults filled in.
-record ValidatedHello(String clientId, String displayName, String namespace, RegistrySessionTerms terms) {
+record ValidatedHello(
+        String clientId, String displayName, String namespace, RegistrySessionTerms terms) {
 
     private static final int MAX_INTERVAL_MS = 3_600_000;
     private static final int MAX_LEASE_MS = 86_400_000;
 
     static ValidatedHello of(Hello hello) throws FrameRejectedException {
-        String clientId = requireString("client_id", hello.getClientId(), 1, GrpcLimits.MAX_CLIENT_ID_CHARS);
+        String clientId =
+                requireString("client_id", hello.getClientId(), 1, GrpcLimits.MAX_CLIENT_ID_CHARS);
         String description =
-                requireString("description", hello.getDescription(), 0, GrpcLimits.MAX_DESCRIPTION_CHARS);
+                requireString(
+                        "description", hello.getDescription(), 0, GrpcLimits.MAX_DESCRIPTION_CHARS);
         String namespace =
                 hello.getNamespace().isEmpty()
                         ? InstanceKey.DEFAULT_NAMESPACE
@@ -45,7 +48,9 @@ record ValidatedHello(String clientId, String displayName, String namespace, Reg
         int grace =
                 requireRange(
                         "grace_ms",
-                        hello.hasGraceMs() ? hello.getGraceMs() : RegistrySessionTerms.DEFAULT.graceMs(),
+                        hello.hasGraceMs()
+                                ? hello.getGraceMs()
+                                : RegistrySessionTerms.DEFAULT.graceMs(),
                         0,
                         RegistrySessionTerms.MAX_GRACE_MS);
         return new ValidatedHello(
@@ -69,7 +74,8 @@ record ValidatedHello(String clientId, String displayName, String namespace, Reg
     }
 
     /// @param value unsigned on the wire, so a very large value is negative here
-    private static int requireRange(String name, int value, int min, int max) throws FrameRejectedException {
+    private static int requireRange(String name, int value, int min, int max)
+            throws FrameRejectedException {
         if (value < min || value > max) {
             throw new FrameRejectedException(
                     Status.INVALID_ARGUMENT,

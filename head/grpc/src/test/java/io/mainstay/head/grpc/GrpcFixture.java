@@ -41,7 +41,8 @@ final class GrpcFixture implements AutoCloseable {
         registry =
                 RegistryService.open(
                         platform,
-                        new RegistryGroups(opened::get, () -> SlotMap.evenOver(GroupKind.SERVICES, 1)),
+                        new RegistryGroups(
+                                opened::get, () -> SlotMap.evenOver(GroupKind.SERVICES, 1)),
                         RegistryConfig.DEFAULT,
                         InstanceProbe.NONE);
         AccessMachine users = new AccessMachine();
@@ -65,7 +66,9 @@ final class GrpcFixture implements AutoCloseable {
         }
         registry.onListenersOpened();
         access = AccessService.open(platform, groups.meta(), users);
-        sessions = new RegistrySessionManager(registry, registry::evict, platform.clock(), MAX_SESSIONS);
+        sessions =
+                new RegistrySessionManager(
+                        registry, registry::evict, platform.clock(), MAX_SESSIONS);
         head =
                 GrpcHead.start(
                         new GrpcHeadConfig(

@@ -329,7 +329,8 @@ class RegistryStreamTest {
         assertSelectorRejected("control character", Selector.newBuilder().addZones("a\u0001"));
     }
 
-    private void assertSelectorRejected(String message, Selector.Builder selector) throws Exception {
+    private void assertSelectorRejected(String message, Selector.Builder selector)
+            throws Exception {
         assertRejected(
                 Status.Code.INVALID_ARGUMENT,
                 message,
@@ -346,9 +347,13 @@ class RegistryStreamTest {
         user("eyes", Role.VIEWER);
         try (GrpcRegistryTestClient nobody = client();
                 GrpcRegistryTestClient wrong =
-                        new GrpcRegistryTestClient(node.port(), basic("shop", "wrong password"), true);
-                GrpcRegistryTestClient shop = new GrpcRegistryTestClient(node.port(), basic("shop", "a password"), true);
-                GrpcRegistryTestClient eyes = new GrpcRegistryTestClient(node.port(), basic("eyes", "a password"), true)) {
+                        new GrpcRegistryTestClient(
+                                node.port(), basic("shop", "wrong password"), true);
+                GrpcRegistryTestClient shop =
+                        new GrpcRegistryTestClient(node.port(), basic("shop", "a password"), true);
+                GrpcRegistryTestClient eyes =
+                        new GrpcRegistryTestClient(
+                                node.port(), basic("eyes", "a password"), true)) {
             nobody.send(ClientFrame.newBuilder().setHello(Hello.newBuilder().setClientId("x")));
             assertThat(nobody.status().getCode()).isEqualTo(Status.Code.UNAUTHENTICATED);
             wrong.send(ClientFrame.newBuilder().setHello(Hello.newBuilder().setClientId("x")));
@@ -381,8 +386,10 @@ class RegistryStreamTest {
         CompletableFuture<AccessOutcome> done = new CompletableFuture<>();
         node.access.putUser("ann", Role.SERVICE, List.of("team-a"), "a password", done::complete);
         assertThat(done.get(60, TimeUnit.SECONDS)).isInstanceOf(AccessOutcome.Done.class);
-        try (GrpcRegistryTestClient own = new GrpcRegistryTestClient(node.port(), basic("ann", "a password"), true);
-                GrpcRegistryTestClient other = new GrpcRegistryTestClient(node.port(), basic("ann", "a password"), true)) {
+        try (GrpcRegistryTestClient own =
+                        new GrpcRegistryTestClient(node.port(), basic("ann", "a password"), true);
+                GrpcRegistryTestClient other =
+                        new GrpcRegistryTestClient(node.port(), basic("ann", "a password"), true)) {
             own.hello(Hello.newBuilder().setClientId("a").setNamespace("team-a"));
             other.send(frame(Hello.newBuilder().setClientId("a").setNamespace("team-b")));
             assertThat(other.status().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
@@ -407,7 +414,8 @@ class RegistryStreamTest {
                 GrpcRegistryTestClient bound = as("bound");
                 GrpcRegistryTestClient reader = as("reader");
                 GrpcRegistryTestClient steady = as("steady");
-                GrpcRegistryTestClient byToken = new GrpcRegistryTestClient(node.port(), "Bearer " + token, true)) {
+                GrpcRegistryTestClient byToken =
+                        new GrpcRegistryTestClient(node.port(), "Bearer " + token, true)) {
             for (GrpcRegistryTestClient each : List.of(removed, password, bound, steady, byToken)) {
                 each.hello("client");
             }
@@ -439,8 +447,8 @@ class RegistryStreamTest {
         return new GrpcRegistryTestClient(node.port(), basic(user, "a password"), true);
     }
 
-    private static void assertClosedWith(GrpcRegistryTestClient client, Status.Code code, String message)
-            throws Exception {
+    private static void assertClosedWith(
+            GrpcRegistryTestClient client, Status.Code code, String message) throws Exception {
         assertThat(client.status().getCode()).isEqualTo(code);
         assertThat("" + client.status().getDescription()).contains(message);
     }
@@ -467,7 +475,8 @@ class RegistryStreamTest {
         try (GrpcRegistryTestClient good = client()) {
             good.hello("good");
             good.register("orders", "a");
-            assertRejected(Status.Code.INVALID_ARGUMENT, "first frame", client -> client.heartbeat());
+            assertRejected(
+                    Status.Code.INVALID_ARGUMENT, "first frame", client -> client.heartbeat());
             assertRejected(
                     Status.Code.INVALID_ARGUMENT,
                     "client_id must have 1 to 128",

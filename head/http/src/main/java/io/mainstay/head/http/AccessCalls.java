@@ -5,8 +5,8 @@ import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.AuthPort;
 import io.mainstay.access.api.PortAuthPolicy;
 import io.mainstay.messaging.api.ClientConnections.ClientConnection;
-import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstancesView;
 import io.vertx.core.http.HttpMethod;
 
@@ -63,14 +63,16 @@ final class AccessCalls {
     static Map<String, String> accessByPort(AdminServices services, @Nullable Object heads) {
         Map<String, String> accessByPort = new LinkedHashMap<>();
         for (AuthPort port : AuthPort.values()) {
-            accessByPort.put(port.externalName(), requiresAuth(services, port) ? USERS : ANY_LOCAL_CLIENT);
+            accessByPort.put(
+                    port.externalName(), requiresAuth(services, port) ? USERS : ANY_LOCAL_CLIENT);
         }
         boolean users = !services.loopback() || services.access().isAuthRequired();
         accessByPort.put(MESSAGING, users ? USERS : "guest on this machine");
         if (heads instanceof Map<?, ?> addresses) {
             for (String head : HEADS_CLOSED_BY_USERS) {
                 if (addresses.containsKey(head)) {
-                    accessByPort.put(head, services.access().isAuthRequired() ? USERS : ANY_LOCAL_CLIENT);
+                    accessByPort.put(
+                            head, services.access().isAuthRequired() ? USERS : ANY_LOCAL_CLIENT);
                 }
             }
         }
@@ -83,7 +85,11 @@ final class AccessCalls {
         fields.put("users", access.isAuthRequired());
         fields.put("openTo", accessByPort(services, services.overview().get().get("addresses")));
         fields.put(
-                "keptOpen", access.portPolicy().keptOpen().stream().map(AuthPort::externalName).sorted().toList());
+                "keptOpen",
+                access.portPolicy().keptOpen().stream()
+                        .map(AuthPort::externalName)
+                        .sorted()
+                        .toList());
         fields.put("clients", unauthenticatedClients(request));
         request.respond(200, fields);
     }
@@ -96,7 +102,8 @@ final class AccessCalls {
             if (!request.principal().canAccess(namespace)) {
                 continue;
             }
-            for (ServiceInstancesView service : services.registry().view(namespace).services().values()) {
+            for (ServiceInstancesView service :
+                    services.registry().view(namespace).services().values()) {
                 String name =
                         namespace.equals(InstanceKey.DEFAULT_NAMESPACE)
                                 ? service.service()
@@ -132,7 +139,9 @@ final class AccessCalls {
 
     /// An instance of a streaming client has a lease holder other than itself.
     private static AuthPort portOf(RegisteredInstance instance) {
-        return instance.holder().equals(instance.key().instanceId()) ? AuthPort.EUREKA : AuthPort.GRPC;
+        return instance.holder().equals(instance.key().instanceId())
+                ? AuthPort.EUREKA
+                : AuthPort.GRPC;
     }
 
     private void update(AdminRequest request) {
@@ -168,7 +177,8 @@ final class AccessCalls {
         }
     }
 
-    private Consumer<AccessOutcome> responder(AdminRequest request, String state, List<AuthPort> ports) {
+    private Consumer<AccessOutcome> responder(
+            AdminRequest request, String state, List<AuthPort> ports) {
         List<String> names = ports.stream().map(AuthPort::externalName).toList();
         return UserChangeResponses.responder(
                 request,
@@ -193,7 +203,9 @@ final class AccessCalls {
     }
 
     private static String portNames() {
-        return Arrays.stream(AuthPort.values()).map(AuthPort::externalName).collect(Collectors.joining(", "));
+        return Arrays.stream(AuthPort.values())
+                .map(AuthPort::externalName)
+                .collect(Collectors.joining(", "));
     }
 
     /// Returns the open ports that creating a non-CLIENT user would close, for the response to that

@@ -3,13 +3,13 @@ package io.mainstay.head.http;
 import io.mainstay.access.api.AccessLimits;
 import io.mainstay.access.api.AuthPort;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.PortAuthenticator;
 import io.mainstay.head.base.ClientPrincipal;
-import io.mainstay.head.web.HttpAuthGate;
+import io.mainstay.head.base.PortAuthenticator;
+import io.mainstay.head.web.CounterRateTracker;
 import io.mainstay.head.web.HostHeaderCheck;
+import io.mainstay.head.web.HttpAuthGate;
 import io.mainstay.head.web.PathSegments;
 import io.mainstay.head.web.PublicUrl;
-import io.mainstay.head.web.CounterRateTracker;
 import io.mainstay.head.web.RouteTable;
 import io.mainstay.head.web.RouteTable.Match;
 import io.mainstay.head.web.WebServerConfig;
@@ -61,7 +61,8 @@ final class AdminCalls implements Handler<HttpServerRequest> {
                         AdminCalls::challenge);
         this.hosts = HostHeaderCheck.of(web.host(), services.loopback());
         this.sessions =
-                new ConsoleSessionStore(services.access(), services.clock(), web.isTls(), services.publicUrl());
+                new ConsoleSessionStore(
+                        services.access(), services.clock(), web.isTls(), services.publicUrl());
         this.tls = web.isTls();
         List<AdminRoute> all = new ArrayList<>();
         all.addAll(new NodeCalls(services).routes());
@@ -74,7 +75,8 @@ final class AdminCalls implements Handler<HttpServerRequest> {
         RegistryEventStreams events =
                 new RegistryEventStreams(
                         services.registry(),
-                        (principal, namespace) -> isStillAuthorized(principal, namespace, services));
+                        (principal, namespace) ->
+                                isStillAuthorized(principal, namespace, services));
         all.addAll(new AccessCalls(services).routes());
         all.addAll(new RegistryCalls(services.registry(), events).routes());
         all.addAll(new SubscriberCalls(services.push()).routes());
@@ -119,14 +121,23 @@ final class AdminCalls implements Handler<HttpServerRequest> {
     }
 
     /// Re-checks whether a principal that was authorized earlier can still read the namespace.
-    private static boolean isStillAuthorized(ClientPrincipal principal, String namespace, AdminServices services) {
+    private static boolean isStillAuthorized(
+            ClientPrincipal principal, String namespace, AdminServices services) {
         return principal.name().isEmpty()
                 ? !AccessCalls.requiresAuth(services, AuthPort.HTTP)
                 : services.access()
                         .user(principal.name())
-                        .map(user -> new ClientPrincipal(user.name(), user.role(), user.namespaces()))
-                        .filter(current -> AdminPermission.READ_NAMESPACE.isGrantedTo(current.role()))
-                        .filter(current -> AdminPermission.READ_NAMESPACE.appliesIn(current, namespace))
+                        .map(
+                                user ->
+                                        new ClientPrincipal(
+                                                user.name(), user.role(), user.namespaces()))
+                        .filter(
+                                current ->
+                                        AdminPermission.READ_NAMESPACE.isGrantedTo(current.role()))
+                        .filter(
+                                current ->
+                                        AdminPermission.READ_NAMESPACE.appliesIn(
+                                                current, namespace))
                         .isPresent();
     }
 
@@ -164,13 +175,15 @@ final class AdminCalls implements Handler<HttpServerRequest> {
         return parts.equals(List.of("livez")) || parts.equals(List.of("readyz"));
     }
 
-    private void authenticate(HttpServerRequest request, @Nullable AdminRoute route, List<String> parts) {
+    private void authenticate(
+            HttpServerRequest request, @Nullable AdminRoute route, List<String> parts) {
         ClientPrincipal signedIn =
                 request.headers().contains("Authorization") ? null : sessions.principal(request);
         if (signedIn != null) {
             authorize(request, signedIn, true, route, parts);
         } else {
-            gate.authenticate(request, principal -> authorize(request, principal, false, route, parts));
+            gate.authenticate(
+                    request, principal -> authorize(request, principal, false, route, parts));
         }
     }
 
@@ -225,7 +238,10 @@ final class AdminCalls implements Handler<HttpServerRequest> {
                     route.permission().grantedRoles());
         } else {
             List<String> pathParams = route.match(parts);
-            invoke(route, new AdminRequest(request, principal, pathParams == null ? List.of() : pathParams));
+            invoke(
+                    route,
+                    new AdminRequest(
+                            request, principal, pathParams == null ? List.of() : pathParams));
         }
     }
 
@@ -233,7 +249,8 @@ final class AdminCalls implements Handler<HttpServerRequest> {
     /// this port is open.
     private boolean requiresUser(AdminRoute route) {
         return route.requiresUserIfAny() && services.access().isAuthRequired()
-                || route.isCoordinationRoute() && AccessCalls.requiresAuth(services, AuthPort.ZOOKEEPER);
+                || route.isCoordinationRoute()
+                        && AccessCalls.requiresAuth(services, AuthPort.ZOOKEEPER);
     }
 
     private static void invoke(AdminRoute route, AdminRequest request) {
@@ -261,7 +278,12 @@ final class AdminCalls implements Handler<HttpServerRequest> {
             AdminJson.sendError(request, 404, "not-found", "path not found: " + request.path(), "");
         } else {
             request.response().putHeader("Allow", methods);
-            AdminJson.sendError(request, 405, "method", request.method() + " is not supported for this path", methods);
+            AdminJson.sendError(
+                    request,
+                    405,
+                    "method",
+                    request.method() + " is not supported for this path",
+                    methods);
         }
     }
 

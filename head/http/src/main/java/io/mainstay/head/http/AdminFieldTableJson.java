@@ -67,7 +67,8 @@ final class AdminFieldTableJson {
         return new FieldTable(values);
     }
 
-    private static Object parseValue(String name, JsonNode value, int depth) throws BadRequestException {
+    private static Object parseValue(String name, JsonNode value, int depth)
+            throws BadRequestException {
         if (depth > MAX_DEPTH) {
             throw new BadRequestException(
                     "depth", name + " is nested too deeply", "at most " + MAX_DEPTH + " levels");
@@ -92,7 +93,8 @@ final class AdminFieldTableJson {
             }
             case NULL -> FieldValue.Void.VOID;
             case BINARY, MISSING, POJO ->
-                    throw new BadRequestException(name, name + " has an unsupported type", "a JSON value");
+                    throw new BadRequestException(
+                            name, name + " has an unsupported type", "a JSON value");
         };
     }
 }

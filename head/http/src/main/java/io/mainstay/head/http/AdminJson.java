@@ -1,9 +1,9 @@
 package io.mainstay.head.http;
 
 import io.mainstay.head.web.JsonResponses;
-import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.LeaseView;
 import io.mainstay.registry.api.ProtectionView;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.ServiceInstancesView;
 import io.vertx.core.http.HttpServerRequest;

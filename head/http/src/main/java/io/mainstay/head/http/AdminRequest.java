@@ -49,7 +49,8 @@ record AdminRequest(HttpServerRequest http, ClientPrincipal principal, List<Stri
         } catch (NumberFormatException notANumber) {
             // Rejected below, like a number out of range.
         }
-        throw new BadRequestException(name, name + " has an invalid value: '" + value + "'", "1 to " + max);
+        throw new BadRequestException(
+                name, name + " has an invalid value: '" + value + "'", "1 to " + max);
     }
 
     /// Returns the `namespace` query parameter, or `default` if it is missing.

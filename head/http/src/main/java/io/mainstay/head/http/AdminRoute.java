@@ -6,7 +6,8 @@ import io.vertx.core.http.HttpMethod;
 /// One admin API route: its method, path, required permission and handler.
 ///
 /// @param path the path template as in the OpenAPI file; `{name}` matches any one segment
-record AdminRoute(HttpMethod method, String path, AdminPermission permission, RouteHandler handler) implements HttpRoute {
+record AdminRoute(HttpMethod method, String path, AdminPermission permission, RouteHandler handler)
+        implements HttpRoute {
 
     /// Handles a request for the route.
     interface RouteHandler {
@@ -31,6 +32,8 @@ record AdminRoute(HttpMethod method, String path, AdminPermission permission, Ro
     @Override
     public boolean acceptsMethod(HttpMethod requested) {
         return requested.equals(method)
-                || (requested == HttpMethod.HEAD && method == HttpMethod.GET && permission == AdminPermission.OPEN);
+                || (requested == HttpMethod.HEAD
+                        && method == HttpMethod.GET
+                        && permission == AdminPermission.OPEN);
     }
 }

@@ -20,7 +20,12 @@ final class BackupCalls {
     /// A backup contains all data, including password hashes, so it requires the permission to
     /// manage users.
     List<AdminRoute> routes() {
-        return List.of(new AdminRoute(HttpMethod.GET, "/api/v1/backup", AdminPermission.ADMINISTER, this::download));
+        return List.of(
+                new AdminRoute(
+                        HttpMethod.GET,
+                        "/api/v1/backup",
+                        AdminPermission.ADMINISTER,
+                        this::download));
     }
 
     private void download(AdminRequest request) {

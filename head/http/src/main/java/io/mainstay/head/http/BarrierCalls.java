@@ -24,14 +24,20 @@ final class BarrierCalls {
 
     List<AdminRoute> routes(CoordinationRouteFactory factory) {
         return List.of(
-                factory.route(HttpMethod.PUT, "barriers/{barrier}", AdminPermission.LOCK, this::enterBarrier),
+                factory.route(
+                        HttpMethod.PUT,
+                        "barriers/{barrier}",
+                        AdminPermission.LOCK,
+                        this::enterBarrier),
                 factory.route(
                         HttpMethod.DELETE,
                         "barriers/{barrier}",
                         AdminPermission.LOCK,
                         (request, coordination) -> leave(request, coordination, BARRIER_PREFIX)),
-                factory.route(HttpMethod.GET, "groups/{group}", AdminPermission.LOCK, this::listMembers),
-                factory.route(HttpMethod.PUT, "groups/{group}", AdminPermission.LOCK, this::joinGroup),
+                factory.route(
+                        HttpMethod.GET, "groups/{group}", AdminPermission.LOCK, this::listMembers),
+                factory.route(
+                        HttpMethod.PUT, "groups/{group}", AdminPermission.LOCK, this::joinGroup),
                 factory.route(
                         HttpMethod.DELETE,
                         "groups/{group}",
@@ -75,7 +81,8 @@ final class BarrierCalls {
                 });
     }
 
-    private record LockSpec(String prefix, String holder, int permits, int totalPermits, String data) {}
+    private record LockSpec(
+            String prefix, String holder, int permits, int totalPermits, String data) {}
 
     private static void acquire(
             AdminRequest request,
@@ -100,7 +107,9 @@ final class BarrierCalls {
                                                 spec.data),
                                         waitMs,
                                         request.onLoop(
-                                                outcome -> LockAndCounterCalls.respond(request, outcome))));
+                                                outcome ->
+                                                        LockAndCounterCalls.respond(
+                                                                request, outcome))));
     }
 
     private static void leave(AdminRequest request, Coordination coordination, String prefix)
@@ -118,7 +127,9 @@ final class BarrierCalls {
                                         prefix + request.pathParam(0),
                                         holder,
                                         request.onLoop(
-                                                outcome -> LockAndCounterCalls.respond(request, outcome))));
+                                                outcome ->
+                                                        LockAndCounterCalls.respond(
+                                                                request, outcome))));
     }
 
     /// Lists the members. With `changedAfter`, waits until a member has joined or left since that
@@ -128,7 +139,8 @@ final class BarrierCalls {
         long after = LockAndCounterCalls.queryLong(request, "changedAfter", -1);
         int waitMs = request.query("waitMs", MAX_WAIT_MS, MAX_WAIT_MS);
         Consumer<@Nullable LockView> response =
-                request.onLoop(group -> request.respond(200, groupJson(request.pathParam(0), group)));
+                request.onLoop(
+                        group -> request.respond(200, groupJson(request.pathParam(0), group)));
         coordination
                 .locks()
                 .await(

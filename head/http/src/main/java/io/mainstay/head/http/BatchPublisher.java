@@ -44,7 +44,9 @@ final class BatchPublisher {
                         all.add(parseAndRoute(vhost, item, all.size()));
                     }
                     body.rejectUnknownFields();
-                    new BatchPublisher(request, MessagingCallSupport.openSession(request, messaging)).publish(all);
+                    new BatchPublisher(
+                                    request, MessagingCallSupport.openSession(request, messaging))
+                            .publish(all);
                 });
     }
 

@@ -1,7 +1,7 @@
 package io.mainstay.head.http;
 
-import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.BloomFilters;
+import io.mainstay.coordination.api.Coordination;
 import io.vertx.core.http.HttpMethod;
 
 import java.util.ArrayList;
@@ -17,10 +17,23 @@ final class BloomFilterCalls {
 
     List<AdminRoute> routes(CoordinationRouteFactory factory) {
         return List.of(
-                factory.route(HttpMethod.GET, "filters", AdminPermission.READ, BloomFilterCalls::list),
-                factory.route(HttpMethod.POST, "filters/{filter}", AdminPermission.LOCK, BloomFilterCalls::add),
-                factory.route(HttpMethod.GET, "filters/{filter}", AdminPermission.LOCK, BloomFilterCalls::query),
-                factory.route(HttpMethod.DELETE, "filters/{filter}", AdminPermission.LOCK, BloomFilterCalls::remove));
+                factory.route(
+                        HttpMethod.GET, "filters", AdminPermission.READ, BloomFilterCalls::list),
+                factory.route(
+                        HttpMethod.POST,
+                        "filters/{filter}",
+                        AdminPermission.LOCK,
+                        BloomFilterCalls::add),
+                factory.route(
+                        HttpMethod.GET,
+                        "filters/{filter}",
+                        AdminPermission.LOCK,
+                        BloomFilterCalls::query),
+                factory.route(
+                        HttpMethod.DELETE,
+                        "filters/{filter}",
+                        AdminPermission.LOCK,
+                        BloomFilterCalls::remove));
     }
 
     private static void list(AdminRequest request, Coordination coordination) {
@@ -42,13 +55,18 @@ final class BloomFilterCalls {
                 body -> {
                     List<String> keys = body.stringList("add");
                     int expected =
-                            body.intValue("expected", 1, BloomFilters.MAX_EXPECTED_KEYS, DEFAULT_EXPECTED_KEYS);
+                            body.intValue(
+                                    "expected",
+                                    1,
+                                    BloomFilters.MAX_EXPECTED_KEYS,
+                                    DEFAULT_EXPECTED_KEYS);
                     body.rejectUnknownFields();
                     if (keys == null || keys.size() > BloomFilters.MAX_KEYS_PER_CALL) {
                         throw new BadRequestException(
                                 "add",
                                 "'add' is missing or has too many keys",
-                                "a list of up to %d strings".formatted(BloomFilters.MAX_KEYS_PER_CALL));
+                                "a list of up to %d strings"
+                                        .formatted(BloomFilters.MAX_KEYS_PER_CALL));
                     }
                     String name = request.pathParam(0);
                     coordination
@@ -70,12 +88,16 @@ final class BloomFilterCalls {
 
     private static void respondUnavailable(AdminRequest request) {
         request.respondError(
-                503, "UNAVAILABLE", "cannot change the Bloom filter: writes are temporarily unavailable, or there are too many filters", "");
+                503,
+                "UNAVAILABLE",
+                "cannot change the Bloom filter: writes are temporarily unavailable, or there are too many filters",
+                "");
     }
 
     private static void query(AdminRequest request, Coordination coordination)
             throws BadRequestException {
-        boolean mayContain = coordination.filters().mightContain(request.pathParam(0), request.query("key", ""));
+        boolean mayContain =
+                coordination.filters().mightContain(request.pathParam(0), request.query("key", ""));
         request.respond(200, Map.of("mayHave", mayContain));
     }
 

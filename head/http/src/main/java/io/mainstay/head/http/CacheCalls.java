@@ -1,8 +1,8 @@
 package io.mainstay.head.http;
 
+import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.SharedCaches;
 import io.mainstay.coordination.api.SharedCaches.LookupResult;
-import io.mainstay.coordination.api.Coordination;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -31,9 +31,11 @@ final class CacheCalls {
         return List.of(
                 factory.route(HttpMethod.GET, "caches", AdminPermission.READ, CacheCalls::list),
                 factory.route(HttpMethod.GET, entryPath, AdminPermission.LOCK, CacheCalls::peek),
-                factory.route(HttpMethod.POST, entryPath, AdminPermission.LOCK, CacheCalls::getOrLoad),
+                factory.route(
+                        HttpMethod.POST, entryPath, AdminPermission.LOCK, CacheCalls::getOrLoad),
                 factory.route(HttpMethod.PUT, entryPath, AdminPermission.LOCK, CacheCalls::put),
-                factory.route(HttpMethod.DELETE, entryPath, AdminPermission.LOCK, CacheCalls::remove));
+                factory.route(
+                        HttpMethod.DELETE, entryPath, AdminPermission.LOCK, CacheCalls::remove));
     }
 
     private static void list(AdminRequest request, Coordination coordination) {
@@ -60,7 +62,8 @@ final class CacheCalls {
     }
 
     private static void peek(AdminRequest request, Coordination coordination) {
-        LookupResult.Hit found = coordination.caches().peek(request.pathParam(0), request.pathParam(1));
+        LookupResult.Hit found =
+                coordination.caches().peek(request.pathParam(0), request.pathParam(1));
         if (found == null) {
             request.respondError(404, "not-cached", "key not found in the cache", "");
         } else {
@@ -93,7 +96,8 @@ final class CacheCalls {
             case LookupResult.Busy _ ->
                     request.respondError(
                             409, "still-loading", "another client is still loading this key", "");
-            case LookupResult.Unavailable(String reason) -> request.respondError(503, "UNAVAILABLE", reason, "");
+            case LookupResult.Unavailable(String reason) ->
+                    request.respondError(503, "UNAVAILABLE", reason, "");
         }
     }
 
@@ -103,7 +107,9 @@ final class CacheCalls {
         }
         if (!text.matches("\\d{1,18}")) {
             throw new BadRequestException(
-                    "load", "load has an invalid value: '" + text + "'", "the load token from the POST response");
+                    "load",
+                    "load has an invalid value: '" + text + "'",
+                    "the load token from the POST response");
         }
         return Long.parseLong(text);
     }
@@ -117,7 +123,8 @@ final class CacheCalls {
                     int ttlMs = parseTtlMs(body);
                     body.rejectUnknownFields();
                     if (text != null
-                            && text.getBytes(StandardCharsets.UTF_8).length > SharedCaches.MAX_VALUE_BYTES) {
+                            && text.getBytes(StandardCharsets.UTF_8).length
+                                    > SharedCaches.MAX_VALUE_BYTES) {
                         throw new BadRequestException(
                                 "value",
                                 "the value is too large",
@@ -132,7 +139,8 @@ final class CacheCalls {
                                     text,
                                     ttlMs,
                                     request.onLoop(
-                                            stored -> request.respond(200, Map.of("kept", stored))));
+                                            stored ->
+                                                    request.respond(200, Map.of("kept", stored))));
                 });
     }
 

@@ -1,7 +1,7 @@
 package io.mainstay.head.http;
 
-import io.mainstay.gateway.filter.CircuitBreakerFilter;
 import io.mainstay.gateway.filter.BulkheadFilter;
+import io.mainstay.gateway.filter.CircuitBreakerFilter;
 import io.mainstay.gateway.filter.RetryFilter;
 import io.mainstay.gateway.filter.StaticResponseFilter;
 import io.mainstay.gateway.route.Route;
@@ -29,7 +29,9 @@ final class CallPolicyJson {
         Map<String, Object> fields = new LinkedHashMap<>();
         CircuitBreakerFilter breaker = route.breaker();
         fields.put("route", route.id());
-        fields.put("totalMs", minTimeout(route.totalTimeoutMs(), breaker == null ? 0 : breaker.timeoutMs()));
+        fields.put(
+                "totalMs",
+                minTimeout(route.totalTimeoutMs(), breaker == null ? 0 : breaker.timeoutMs()));
         fields.put("connectMs", route.connectTimeoutMs());
         fields.put("answerMs", route.responseTimeoutMs());
         fields.put("retryPercent", route.retryPercent());

@@ -38,7 +38,9 @@ final class ClusterCalls {
                         HttpMethod.GET,
                         PATH,
                         AdminPermission.READ,
-                        request -> withCluster(request, status -> respond(request, status.overview()))),
+                        request ->
+                                withCluster(
+                                        request, status -> respond(request, status.overview()))),
                 new AdminRoute(
                         HttpMethod.GET,
                         NODE + "/may-stop",
@@ -46,7 +48,11 @@ final class ClusterCalls {
                         request ->
                                 withCluster(
                                         request,
-                                        status -> respond(request, status.checkSafeToStop(request.pathParam(0))))),
+                                        status ->
+                                                respond(
+                                                        request,
+                                                        status.checkSafeToStop(
+                                                                request.pathParam(0))))),
                 new AdminRoute(
                         HttpMethod.GET,
                         NODE + "/removal",
@@ -54,9 +60,20 @@ final class ClusterCalls {
                         request ->
                                 withCluster(
                                         request,
-                                        status -> respond(request, status.planRemoval(request.pathParam(0))))),
-                new AdminRoute(HttpMethod.POST, PATH + "/invitations", AdminPermission.ADMINISTER, this::invite),
-                new AdminRoute(HttpMethod.POST, PATH + "/finalize", AdminPermission.ADMINISTER, this::finalizeUpgrade),
+                                        status ->
+                                                respond(
+                                                        request,
+                                                        status.planRemoval(request.pathParam(0))))),
+                new AdminRoute(
+                        HttpMethod.POST,
+                        PATH + "/invitations",
+                        AdminPermission.ADMINISTER,
+                        this::invite),
+                new AdminRoute(
+                        HttpMethod.POST,
+                        PATH + "/finalize",
+                        AdminPermission.ADMINISTER,
+                        this::finalizeUpgrade),
                 new AdminRoute(
                         HttpMethod.POST,
                         PATH + "/authority",
@@ -91,7 +108,8 @@ final class ClusterCalls {
                                         status ->
                                                 respond(
                                                         request,
-                                                        status.planReplacement(request.pathParam(0))))),
+                                                        status.planReplacement(
+                                                                request.pathParam(0))))),
                 new AdminRoute(
                         HttpMethod.PUT,
                         NODE + "/replaced",
@@ -102,10 +120,26 @@ final class ClusterCalls {
                         NODE + "/replaced",
                         AdminPermission.ADMINISTER,
                         request -> replace(request, true)),
-                new AdminRoute(HttpMethod.POST, PATH + "/rebalance", AdminPermission.ADMINISTER, this::rebalance),
-                new AdminRoute(HttpMethod.GET, PATH + "/copies", AdminPermission.READ, this::showReplicaPlan),
-                new AdminRoute(HttpMethod.POST, PATH + "/copies", AdminPermission.ADMINISTER, this::moveReplicas),
-                new AdminRoute(HttpMethod.PUT, NODE + "/copies", AdminPermission.ADMINISTER, this::keepReplicas),
+                new AdminRoute(
+                        HttpMethod.POST,
+                        PATH + "/rebalance",
+                        AdminPermission.ADMINISTER,
+                        this::rebalance),
+                new AdminRoute(
+                        HttpMethod.GET,
+                        PATH + "/copies",
+                        AdminPermission.READ,
+                        this::showReplicaPlan),
+                new AdminRoute(
+                        HttpMethod.POST,
+                        PATH + "/copies",
+                        AdminPermission.ADMINISTER,
+                        this::moveReplicas),
+                new AdminRoute(
+                        HttpMethod.PUT,
+                        NODE + "/copies",
+                        AdminPermission.ADMINISTER,
+                        this::keepReplicas),
                 new AdminRoute(HttpMethod.DELETE, NODE, AdminPermission.ADMINISTER, this::remove));
     }
 
@@ -133,7 +167,9 @@ final class ClusterCalls {
                 status -> {
                     AdminAuditLog.log(
                             request.principal(),
-                            (cancel ? "cancellation of the replacement of node " : "replacement of node ")
+                            (cancel
+                                            ? "cancellation of the replacement of node "
+                                            : "replacement of node ")
                                     + request.pathParam(0),
                             "requested");
                     respond(request, status.replace(request.pathParam(0), cancel, loseData));
@@ -144,7 +180,8 @@ final class ClusterCalls {
         request.readBody(
                 BODY_BYTES,
                 body -> {
-                    int seconds = body.intValue("seconds", 1, MAX_SAMPLE_SECONDS, DEFAULT_SAMPLE_SECONDS);
+                    int seconds =
+                            body.intValue("seconds", 1, MAX_SAMPLE_SECONDS, DEFAULT_SAMPLE_SECONDS);
                     boolean byTurns = body.booleanValue("byTurns", false);
                     boolean dryRun = body.booleanValue("dryRun", false);
                     body.rejectUnknownFields();
@@ -183,7 +220,10 @@ final class ClusterCalls {
                             status -> {
                                 AdminAuditLog.log(
                                         request.principal(),
-                                        "move of data replicas from node " + from + " to node " + to,
+                                        "move of data replicas from node "
+                                                + from
+                                                + " to node "
+                                                + to,
                                         "requested");
                                 respond(request, status.moveReplicas(from, to));
                             });
@@ -213,7 +253,9 @@ final class ClusterCalls {
                             status -> {
                                 if (!dryRun) {
                                     AdminAuditLog.log(
-                                            request.principal(), "finalization of the upgrade", "requested");
+                                            request.principal(),
+                                            "finalization of the upgrade",
+                                            "requested");
                                 }
                                 respond(request, status.finalizeUpgrade(dryRun));
                             });
@@ -226,7 +268,9 @@ final class ClusterCalls {
                 request,
                 status -> {
                     AdminAuditLog.log(
-                            request.principal(), "removal of node " + request.pathParam(0), "requested");
+                            request.principal(),
+                            "removal of node " + request.pathParam(0),
+                            "requested");
                     respond(request, status.remove(request.pathParam(0), loseData));
                 });
     }
@@ -251,7 +295,8 @@ final class ClusterCalls {
 
     private void withCluster(AdminRequest request, Consumer<ClusterAdmin> action) {
         if (cluster == null) {
-            request.respondError(503, "cluster", "cluster management is not available on this node", "");
+            request.respondError(
+                    503, "cluster", "cluster management is not available on this node", "");
         } else {
             action.accept(cluster);
         }

@@ -31,14 +31,16 @@ final class ConnectionCalls {
     private static final int MAX_REASON_LENGTH = 200;
 
     /// The client properties that identify a client, the most specific first.
-    private static final List<String> CLIENT_NAME_PROPERTIES = List.of("connection_name", "product");
+    private static final List<String> CLIENT_NAME_PROPERTIES =
+            List.of("connection_name", "product");
 
     private final CounterRateTracker rates;
     private final ListPager<ClientConnection> connections;
     private final ListPager<Channel> channels;
     private final ListPager<Consumer> consumers;
 
-    private record Channel(ClientConnection findConnection, ConnectionInfo connectionInfo, ChannelInfo info) {}
+    private record Channel(
+            ClientConnection findConnection, ConnectionInfo connectionInfo, ChannelInfo info) {}
 
     private record Consumer(Channel channel, ConsumerInfo info, Messaging messaging) {}
 
@@ -80,9 +82,11 @@ final class ConnectionCalls {
                 throws BadRequestException;
     }
 
-    private static MessagingCallSupport.MessagingHandler withAllConnections(ConnectionsHandler handler) {
+    private static MessagingCallSupport.MessagingHandler withAllConnections(
+            ConnectionsHandler handler) {
         return (request, messaging) ->
-                messaging.clients()
+                messaging
+                        .clients()
                         .clusterConnections()
                         .thenAccept(
                                 request.onLoop(
@@ -97,9 +101,21 @@ final class ConnectionCalls {
 
     List<AdminRoute> routes(MessagingCallSupport support) {
         return List.of(
-                support.route(HttpMethod.GET, BASE + "connections", AdminPermission.READ, withAllConnections(this::list)),
-                support.route(HttpMethod.GET, CONNECTION, AdminPermission.READ, withAllConnections(this::show)),
-                support.route(HttpMethod.DELETE, CONNECTION, AdminPermission.CHANGE, withAllConnections(ConnectionCalls::close)),
+                support.route(
+                        HttpMethod.GET,
+                        BASE + "connections",
+                        AdminPermission.READ,
+                        withAllConnections(this::list)),
+                support.route(
+                        HttpMethod.GET,
+                        CONNECTION,
+                        AdminPermission.READ,
+                        withAllConnections(this::show)),
+                support.route(
+                        HttpMethod.DELETE,
+                        CONNECTION,
+                        AdminPermission.CHANGE,
+                        withAllConnections(ConnectionCalls::close)),
                 support.route(
                         HttpMethod.DELETE,
                         CONNECTION + "/channels/{channel}",
@@ -111,8 +127,13 @@ final class ConnectionCalls {
                         AdminPermission.READ,
                         withAllConnections(
                                 (request, messaging, all) ->
-                                        channels.respond(request, channels(request, all).toList()))),
-                support.route(HttpMethod.GET, BASE + "consumers", AdminPermission.READ, withAllConnections(this::consumers)));
+                                        channels.respond(
+                                                request, channels(request, all).toList()))),
+                support.route(
+                        HttpMethod.GET,
+                        BASE + "consumers",
+                        AdminPermission.READ,
+                        withAllConnections(this::consumers)));
     }
 
     /// A search matches a client's address, user and self-reported name.
@@ -122,8 +143,8 @@ final class ConnectionCalls {
     }
 
     /// Returns the connections of the virtual host in the query, or all if it names none.
-    private static List<ClientConnection> filterByVhost(AdminRequest request, List<ClientConnection> all)
-            throws BadRequestException {
+    private static List<ClientConnection> filterByVhost(
+            AdminRequest request, List<ClientConnection> all) throws BadRequestException {
         String vhost = request.query("vhost", "");
         List<ClientConnection> found = new ArrayList<>();
         for (ClientConnection connection : all) {
@@ -175,7 +196,8 @@ final class ConnectionCalls {
                 return connection;
             }
         }
-        request.respondError(404, "no-connection", "connection not found: " + request.pathParam(0), "");
+        request.respondError(
+                404, "no-connection", "connection not found: " + request.pathParam(0), "");
         return null;
     }
 
@@ -232,7 +254,10 @@ final class ConnectionCalls {
         }
         ChannelInfo channel =
                 connection.channels().stream()
-                        .filter(open -> Integer.toString(open.number()).equals(request.pathParam(1)))
+                        .filter(
+                                open ->
+                                        Integer.toString(open.number())
+                                                .equals(request.pathParam(1)))
                         .findFirst()
                         .orElse(null);
         if (channel == null) {
@@ -312,7 +337,8 @@ final class ConnectionCalls {
 
     /// Returns the stats of the consumer's queue.
     private static QueueStats queueStats(Consumer consumer) {
-        VhostView vhost = consumer.messaging.topology().view().vhost(consumer.channel.connectionInfo.vhost());
+        VhostView vhost =
+                consumer.messaging.topology().view().vhost(consumer.channel.connectionInfo.vhost());
         QueueView queue = vhost == null ? null : vhost.queue(consumer.info.queue());
         return queue == null ? QueueStats.NONE : consumer.messaging.stats(queue);
     }

@@ -76,7 +76,9 @@ public final class ConsoleFiles {
         return new ServedFile(
                 TYPES.getOrDefault(extension, "application/octet-stream"),
                 "\"" + hash + "\"",
-                path.startsWith(HASHED_ASSETS_PREFIX) ? "public, max-age=31536000, immutable" : "no-cache",
+                path.startsWith(HASHED_ASSETS_PREFIX)
+                        ? "public, max-age=31536000, immutable"
+                        : "no-cache",
                 Buffer.buffer(bytes),
                 Buffer.buffer(Gzip.compress(bytes)));
     }
@@ -84,7 +86,8 @@ public final class ConsoleFiles {
     private static byte[] read(String resource) {
         try (InputStream in = ConsoleFiles.class.getClassLoader().getResourceAsStream(resource)) {
             if (in == null) {
-                throw new FileNotFoundException("Console file " + resource + " is not on the class path");
+                throw new FileNotFoundException(
+                        "Console file " + resource + " is not on the class path");
             }
             return in.readAllBytes();
         } catch (IOException e) {

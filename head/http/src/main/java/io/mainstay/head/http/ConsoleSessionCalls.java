@@ -4,8 +4,8 @@ import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessLimits;
 import io.mainstay.access.api.UserInfo;
 import io.mainstay.access.api.VerificationResult;
-import io.mainstay.head.base.GuestRule;
 import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.base.GuestRule;
 import io.mainstay.head.web.RemoteAddresses;
 import io.vertx.core.http.HttpMethod;
 
@@ -67,20 +67,24 @@ final class ConsoleSessionCalls {
                         access.checkPassword(
                                 user,
                                 password,
-                                request.onLoop(verification -> onPasswordChecked(request, user, verification)));
+                                request.onLoop(
+                                        verification ->
+                                                onPasswordChecked(request, user, verification)));
                     } else {
                         onPasswordChecked(request, user, cached);
                     }
                 });
     }
 
-    private void onPasswordChecked(AdminRequest request, String name, VerificationResult verification) {
+    private void onPasswordChecked(
+            AdminRequest request, String name, VerificationResult verification) {
         switch (verification) {
             case VerificationResult.Granted(var identity) -> openSession(request, identity.user());
             case VerificationResult.Denied denied -> {
                 AdminAuditLog.log(
                         ClientPrincipal.ANONYMOUS,
-                        "sign-in as " + name + " from " + request.http().remoteAddress(), "rejected");
+                        "sign-in as " + name + " from " + request.http().remoteAddress(),
+                        "rejected");
                 request.respondError(401, "credentials", "user or password is wrong", "");
             }
             case VerificationResult.NotCached unsure -> respondBusy(request);
@@ -89,7 +93,11 @@ final class ConsoleSessionCalls {
     }
 
     private static void respondBusy(AdminRequest request) {
-        request.respondError(503, "busy", "too many password checks are in progress", "a retry of the same request");
+        request.respondError(
+                503,
+                "busy",
+                "too many password checks are in progress",
+                "a retry of the same request");
     }
 
     private void openSession(AdminRequest request, String name) {
@@ -103,7 +111,11 @@ final class ConsoleSessionCalls {
             request.respondError(
                     403,
                     "role",
-                    "user '" + name + "' with role " + user.role() + " is not authorized to sign in to the console",
+                    "user '"
+                            + name
+                            + "' with role "
+                            + user.role()
+                            + " is not authorized to sign in to the console",
                     AdminPermission.READ.grantedRoles());
         } else {
             sessions.open(request.http(), user);

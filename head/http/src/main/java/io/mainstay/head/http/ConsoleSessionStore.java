@@ -35,7 +35,8 @@ final class ConsoleSessionStore {
 
     /// @param tls whether this port uses TLS
     /// @param publicUrl the URL of a reverse proxy, which may terminate TLS instead
-    ConsoleSessionStore(AccessControl access, Clock clock, boolean tls, @Nullable PublicUrl publicUrl) {
+    ConsoleSessionStore(
+            AccessControl access, Clock clock, boolean tls, @Nullable PublicUrl publicUrl) {
         this.publicUrl = publicUrl;
         this.access = access;
         this.clock = clock;

@@ -20,16 +20,28 @@ record CoordinationRouteFactory(@Nullable CoordinationTrees trees) {
     }
 
     /// @param path relative to [#PATH]
-    AdminRoute route(HttpMethod method, String path, AdminPermission permission, CoordinationHandler handler) {
+    AdminRoute route(
+            HttpMethod method,
+            String path,
+            AdminPermission permission,
+            CoordinationHandler handler) {
         return new AdminRoute(
                 method,
                 PATH + path,
                 permission,
                 request -> {
-                    int number = request.query("tree", CoordinationTrees.DEFAULT_TREE, CoordinationTrees.MAX_TREES);
+                    int number =
+                            request.query(
+                                    "tree",
+                                    CoordinationTrees.DEFAULT_TREE,
+                                    CoordinationTrees.MAX_TREES);
                     Coordination coordination = trees == null ? null : trees.tree(number);
                     if (coordination == null) {
-                        request.respondError(503, "coordination", "coordination (znodes, locks) is not available on this node", "");
+                        request.respondError(
+                                503,
+                                "coordination",
+                                "coordination (znodes, locks) is not available on this node",
+                                "");
                     } else if (coordination.hasFailed()) {
                         request.respondError(
                                 503,

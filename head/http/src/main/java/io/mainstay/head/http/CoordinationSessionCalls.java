@@ -31,7 +31,8 @@ final class CoordinationSessionCalls {
     List<AdminRoute> routes(CoordinationRouteFactory factory) {
         return List.of(
                 factory.route(HttpMethod.GET, "sessions", AdminPermission.READ, this::list),
-                factory.route(HttpMethod.GET, "sessions/{session}", AdminPermission.READ, this::show));
+                factory.route(
+                        HttpMethod.GET, "sessions/{session}", AdminPermission.READ, this::show));
     }
 
     private void list(AdminRequest request, Coordination coordination) throws BadRequestException {
@@ -86,8 +87,7 @@ final class CoordinationSessionCalls {
                             fields.put("znodes", paths.stream().limit(MAX_PATHS).toList());
                             fields.put("watchCount", watched.size());
                             fields.put(
-                                    "watches",
-                                    watched.stream().sorted().limit(MAX_PATHS).toList());
+                                    "watches", watched.stream().sorted().limit(MAX_PATHS).toList());
                             request.respond(200, fields);
                         }));
     }

@@ -26,9 +26,14 @@ final class CredentialCalls {
 
     List<AdminRoute> routes() {
         return List.of(
-                new AdminRoute(HttpMethod.PUT, USER + "/password", AdminPermission.READ, this::changePassword),
+                new AdminRoute(
+                        HttpMethod.PUT,
+                        USER + "/password",
+                        AdminPermission.READ,
+                        this::changePassword),
                 new AdminRoute(HttpMethod.PUT, TOKEN, AdminPermission.ADMINISTER, this::putToken),
-                new AdminRoute(HttpMethod.DELETE, TOKEN, AdminPermission.ADMINISTER, this::removeToken));
+                new AdminRoute(
+                        HttpMethod.DELETE, TOKEN, AdminPermission.ADMINISTER, this::removeToken));
     }
 
     /// Admins can set any password. Other users can set only their own, and must send the current
@@ -40,7 +45,8 @@ final class CredentialCalls {
             request.respondError(
                     403,
                     "role",
-                    request.principal().displayName() + " is not authorized to change another user's password",
+                    request.principal().displayName()
+                            + " is not authorized to change another user's password",
                     AdminPermission.ADMINISTER.grantedRoles());
             return;
         }
@@ -48,7 +54,8 @@ final class CredentialCalls {
                 BODY_BYTES,
                 body -> {
                     String password = body.string("password");
-                    String current = admin ? body.string("current", "") : body.requiredString("current");
+                    String current =
+                            admin ? body.string("current", "") : body.requiredString("current");
                     body.rejectUnknownFields();
                     if (admin) {
                         setPassword(request, name, password);
@@ -56,13 +63,19 @@ final class CredentialCalls {
                         access.checkPassword(
                                 name,
                                 current,
-                                request.onLoop(verification -> onPasswordChecked(request, name, password, verification)));
+                                request.onLoop(
+                                        verification ->
+                                                onPasswordChecked(
+                                                        request, name, password, verification)));
                     }
                 });
     }
 
     private void onPasswordChecked(
-            AdminRequest request, String name, @Nullable String password, VerificationResult verification) {
+            AdminRequest request,
+            String name,
+            @Nullable String password,
+            VerificationResult verification) {
         switch (verification) {
             case VerificationResult.Granted granted -> setPassword(request, name, password);
             case VerificationResult.Denied denied -> {
@@ -75,15 +88,23 @@ final class CredentialCalls {
     }
 
     private static void respondBusy(AdminRequest request) {
-        request.respondError(503, "busy", "too many password checks are in progress", "a retry of the same request");
+        request.respondError(
+                503,
+                "busy",
+                "too many password checks are in progress",
+                "a retry of the same request");
     }
 
     private void setPassword(AdminRequest request, String name, @Nullable String requested) {
         String password = requested == null ? access.newPassword() : requested;
         Map<String, Object> fields =
-                requested == null ? Map.of("name", name, "password", password) : Map.of("name", name);
+                requested == null
+                        ? Map.of("name", name, "password", password)
+                        : Map.of("name", name);
         access.changePassword(
-                name, password, UserChangeResponses.responder(request, "new password of " + name, 200, fields));
+                name,
+                password,
+                UserChangeResponses.responder(request, "new password of " + name, 200, fields));
     }
 
     private void putToken(AdminRequest request) {
@@ -91,7 +112,8 @@ final class CredentialCalls {
         String label = request.pathParam(1);
         UserInfo user = access.user(name).orElse(null);
         if (user != null && request.isCreateOnly() && user.tokens().contains(label)) {
-            UserChangeResponses.respondExists(request, "user " + name + " already has a token named " + label);
+            UserChangeResponses.respondExists(
+                    request, "user " + name + " already has a token named " + label);
             return;
         }
         request.readBody(

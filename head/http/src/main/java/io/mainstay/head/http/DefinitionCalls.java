@@ -73,7 +73,9 @@ final class DefinitionCalls {
                                     (loaded, failure) ->
                                             loop.runOnContext(
                                                     ignored ->
-                                                            respond(request, wasOpen, loaded, failure)));
+                                                            respond(
+                                                                    request, wasOpen, loaded,
+                                                                    failure)));
                 });
     }
 
@@ -85,7 +87,8 @@ final class DefinitionCalls {
             @Nullable Throwable failure) {
         if (loaded == null) {
             LOG.error("Cannot import definitions", failure);
-            request.respondError(500, "fault", "cannot import the definitions: see the node's log", "");
+            request.respondError(
+                    500, "fault", "cannot import the definitions: see the node's log", "");
         } else if (!loaded.parseError().isEmpty()) {
             request.respondError(
                     400,

@@ -5,8 +5,8 @@ import io.mainstay.gateway.api.Gateway.ChangeInfo;
 import io.mainstay.gateway.api.GatewayOutcome;
 import io.mainstay.gateway.api.PlanVersion;
 import io.mainstay.gateway.file.RouteFileReader;
-import io.mainstay.gateway.file.RouteFileReader.ReadResult;
 import io.mainstay.gateway.file.RouteFileReader.Diagnostic;
+import io.mainstay.gateway.file.RouteFileReader.ReadResult;
 import io.mainstay.gateway.filter.LocalRateLimiter;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.plan.GatewayLimits;
@@ -62,7 +62,11 @@ final class GatewayCalls {
                         "/api/v1/gateway/import",
                         AdminPermission.CHANGE,
                         GatewayCalls::importFile),
-                route(HttpMethod.POST, "/api/v1/gateway/explain", AdminPermission.READ, this::explain),
+                route(
+                        HttpMethod.POST,
+                        "/api/v1/gateway/explain",
+                        AdminPermission.READ,
+                        this::explain),
                 route(
                         HttpMethod.GET,
                         "/api/v1/gateway/policies/{service}",
@@ -76,7 +80,8 @@ final class GatewayCalls {
                         GatewayCalls::restore));
     }
 
-    private AdminRoute route(HttpMethod method, String path, AdminPermission permission, GatewayHandler handler) {
+    private AdminRoute route(
+            HttpMethod method, String path, AdminPermission permission, GatewayHandler handler) {
         return new AdminRoute(
                 method,
                 path,
@@ -84,7 +89,8 @@ final class GatewayCalls {
                 request -> {
                     Gateway service = gateway;
                     if (service == null) {
-                        request.respondError(503, "gateway", "the gateway is not available on this node", "");
+                        request.respondError(
+                                503, "gateway", "the gateway is not available on this node", "");
                     } else {
                         handler.run(request, service);
                     }
@@ -138,7 +144,9 @@ final class GatewayCalls {
                                         200,
                                         GatewayJson.details(
                                                 route, RouteRedactor.of(request.principal()))),
-                        () -> request.respondError(404, "no-route", "route not found: '" + id + "'", ""));
+                        () ->
+                                request.respondError(
+                                        404, "no-route", "route not found: '" + id + "'", ""));
     }
 
     /// Responds with the call policy of the first route that targets the service.
@@ -197,7 +205,8 @@ final class GatewayCalls {
     private static void restore(AdminRequest request, Gateway gateway) throws BadRequestException {
         String text = request.pathParam(0);
         if (!text.matches("\\d{1,18}")) {
-            throw new BadRequestException("revision", "revision has an invalid value: '" + text + "'", "a number");
+            throw new BadRequestException(
+                    "revision", "revision has an invalid value: '" + text + "'", "a number");
         }
         String description = "rollback to revision " + text;
         respond(
@@ -219,7 +228,8 @@ final class GatewayCalls {
         for (String set : request.http().params().getAll("set")) {
             int equals = set.indexOf('=');
             if (equals <= 0) {
-                throw new BadRequestException("set", "set has an invalid value: '" + set + "'", "NAME=value");
+                throw new BadRequestException(
+                        "set", "set has an invalid value: '" + set + "'", "NAME=value");
             }
             variables.put(set.substring(0, equals), set.substring(equals + 1));
         }
@@ -241,7 +251,9 @@ final class GatewayCalls {
                                                     base == null ? null : base.plan()),
                                     false)
                             .onSuccess(
-                                    parsed -> applyImport(request, gateway, name, parsed, base, dryRun))
+                                    parsed ->
+                                            applyImport(
+                                                    request, gateway, name, parsed, base, dryRun))
                             .onFailure(
                                     failure ->
                                             request.respondError(
@@ -301,10 +313,14 @@ final class GatewayCalls {
                                 case GatewayOutcome.Done done ->
                                         request.respond(200, GatewayJson.changeResult(done, notes));
                                 case GatewayOutcome.Rejected(var reason, List<String> problems) ->
-                                        respondRejected(request, status(reason), reason.name(), problems);
+                                        respondRejected(
+                                                request, status(reason), reason.name(), problems);
                                 case GatewayOutcome.Unknown(String message) ->
                                         request.respondError(
-                                                503, "UNKNOWN", message, "a retry of the same request");
+                                                503,
+                                                "UNKNOWN",
+                                                message,
+                                                "a retry of the same request");
                             }
                         });
         outcome.thenAccept(
@@ -350,10 +366,14 @@ final class GatewayCalls {
                     GatewayRequest simulated = GatewayJson.parseRequest(body, clock.wallMs());
                     RouteExplanation explanation =
                             RouteExplanation.of(
-                                    gateway.router(), simulated, new LocalRateLimiter(clock), this::isRegistered);
+                                    gateway.router(),
+                                    simulated,
+                                    new LocalRateLimiter(clock),
+                                    this::isRegistered);
                     request.respond(
                             200,
-                            GatewayJson.explanation(explanation, RouteRedactor.of(request.principal())));
+                            GatewayJson.explanation(
+                                    explanation, RouteRedactor.of(request.principal())));
                 });
     }
 }

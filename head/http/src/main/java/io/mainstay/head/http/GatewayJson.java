@@ -2,12 +2,12 @@ package io.mainstay.head.http;
 
 import io.mainstay.gateway.api.GatewayOutcome;
 import io.mainstay.gateway.api.PlanVersion;
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.plan.RouteDefinition;
-import io.mainstay.gateway.route.RouteExplanation;
 import io.mainstay.gateway.route.Route;
+import io.mainstay.gateway.route.RouteExplanation;
 import io.mainstay.gateway.route.RouteMetrics;
 
 import java.net.InetAddress;
@@ -38,7 +38,9 @@ final class GatewayJson {
         fields.put("uri", route.definition().uri());
         fields.put("order", route.definition().order());
         fields.put("predicates", toStrings(route.definition().predicates()));
-        fields.put("filters", route.definition().filters().stream().map(redactor::redactFilter).toList());
+        fields.put(
+                "filters",
+                route.definition().filters().stream().map(redactor::redactFilter).toList());
         RouteMetrics stats = route.metrics();
         fields.put("requests", stats.requests());
         fields.put("running", stats.inFlight());
@@ -114,7 +116,8 @@ final class GatewayJson {
         return new RouteDefinition(id, uri, order, predicates, filters, metadata);
     }
 
-    private static List<Clause> parseClauses(JsonRequestBody body, String name) throws BadRequestException {
+    private static List<Clause> parseClauses(JsonRequestBody body, String name)
+            throws BadRequestException {
         List<Clause> clauses = new ArrayList<>();
         for (Object item : body.stringsOrObjects(name, MAX_CLAUSES)) {
             if (item instanceof String text) {
@@ -129,7 +132,8 @@ final class GatewayJson {
     }
 
     /// Parses the hypothetical request that `explain` evaluates.
-    static GatewayRequest parseRequest(JsonRequestBody body, long nowMs) throws BadRequestException {
+    static GatewayRequest parseRequest(JsonRequestBody body, long nowMs)
+            throws BadRequestException {
         String method = body.string("method", "GET").toUpperCase(Locale.ROOT);
         String text = body.requiredString("url");
         Map<String, String> headers = body.stringMap("headers");
@@ -142,7 +146,8 @@ final class GatewayJson {
             String host = url.getRawAuthority();
             fields.add("Host", host == null ? "localhost" : host);
             for (Map.Entry<String, String> header : headers.entrySet()) {
-                if (!HeaderFields.isValidName(header.getKey()) || !HeaderFields.isValidValue(header.getValue())) {
+                if (!HeaderFields.isValidName(header.getKey())
+                        || !HeaderFields.isValidValue(header.getValue())) {
                     throw new BadRequestException(
                             "headers",
                             "'" + header.getKey() + "' has an invalid header name or value",
@@ -154,7 +159,8 @@ final class GatewayJson {
                 fields.add(header.getKey(), header.getValue());
             }
             if (!client.matches("[0-9a-fA-F.:]+")) {
-                throw new BadRequestException("client", "client has an invalid value: '" + client + "'", "an IP address");
+                throw new BadRequestException(
+                        "client", "client has an invalid value: '" + client + "'", "an IP address");
             }
             return new GatewayRequest(
                     method,
@@ -166,7 +172,8 @@ final class GatewayJson {
                     Math.max(0, url.getPort()),
                     nowMs);
         } catch (IllegalArgumentException invalid) {
-            throw new BadRequestException("url", "url has an invalid value: '" + text + "'", "http://host/path?query");
+            throw new BadRequestException(
+                    "url", "url has an invalid value: '" + text + "'", "http://host/path?query");
         }
     }
 

@@ -1,15 +1,15 @@
 package io.mainstay.head.http;
 
 import io.mainstay.access.api.AccessControl;
-import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
+import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.console.ConsolePage;
 import io.mainstay.coordination.api.CoordinationTrees;
 import io.mainstay.gateway.api.Gateway;
-import io.mainstay.head.base.ClusterAdmin;
 import io.mainstay.head.base.BrokerDefinitions;
+import io.mainstay.head.base.ClusterAdmin;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
@@ -19,12 +19,12 @@ import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.base.ZooKeeperAdminCommands;
 import io.mainstay.head.web.PublicUrl;
 import io.mainstay.head.web.WebServerConfig;
-import io.mainstay.topics.api.ConsumerGroupAdmin;
-import io.mainstay.topics.api.TopicStore;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.PublishAlarm;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.push.PushEngine;
+import io.mainstay.topics.api.ConsumerGroupAdmin;
+import io.mainstay.topics.api.TopicStore;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.vertx.core.Vertx;
 
@@ -62,7 +62,8 @@ public final class HttpHeadFactory implements HeadFactory {
             publicUrl(values);
             return List.of();
         } catch (IllegalArgumentException invalid) {
-            return List.of(new SettingViolation(PUBLIC_URL, PUBLIC_URL + ": " + invalid.getMessage()));
+            return List.of(
+                    new SettingViolation(PUBLIC_URL, PUBLIC_URL + ": " + invalid.getMessage()));
         }
     }
 

@@ -1,8 +1,8 @@
 package io.mainstay.head.http;
 
 import io.mainstay.coordination.api.Coordination;
-import io.mainstay.coordination.api.IdSpan;
 import io.mainstay.coordination.api.IdAllocator;
+import io.mainstay.coordination.api.IdSpan;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -18,7 +18,8 @@ final class IdCalls {
     private static final int MAX_SPAN_MS = 60_000;
 
     List<AdminRoute> routes(CoordinationRouteFactory factory) {
-        return List.of(factory.route(HttpMethod.POST, "ids", AdminPermission.LOCK, IdCalls::generate));
+        return List.of(
+                factory.route(HttpMethod.POST, "ids", AdminPermission.LOCK, IdCalls::generate));
     }
 
     /// Responds with ids as strings, because many languages cannot parse them as JSON numbers
@@ -32,7 +33,8 @@ final class IdCalls {
                     int count = body.intValue("count", 1, IdAllocator.MAX_IDS_PER_CALL, 1);
                     body.rejectUnknownFields();
                     if (spanMs > 0) {
-                        generator.reserveSpan(spanMs, request.onLoop(span -> respondSpan(request, span)));
+                        generator.reserveSpan(
+                                spanMs, request.onLoop(span -> respondSpan(request, span)));
                     } else {
                         generator.next(count, request.onLoop(ids -> respondIds(request, ids)));
                     }
@@ -60,6 +62,10 @@ final class IdCalls {
     }
 
     private static void respondUnavailable(AdminRequest request) {
-        request.respondError(503, "UNAVAILABLE", "id generation is temporarily unavailable: retry the request", "");
+        request.respondError(
+                503,
+                "UNAVAILABLE",
+                "id generation is temporarily unavailable: retry the request",
+                "");
     }
 }

@@ -1,8 +1,8 @@
 package io.mainstay.head.http;
 
-import io.mainstay.transactions.api.ScheduledJob;
 import io.mainstay.transactions.api.JobOutcome;
 import io.mainstay.transactions.api.JobScheduler;
+import io.mainstay.transactions.api.ScheduledJob;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -30,14 +30,16 @@ record JobCalls(@Nullable JobScheduler jobs) {
                 route(HttpMethod.DELETE, "/{job}", AdminPermission.CHANGE, JobCalls::remove));
     }
 
-    private AdminRoute route(HttpMethod method, String subPath, AdminPermission permission, JobHandler handler) {
+    private AdminRoute route(
+            HttpMethod method, String subPath, AdminPermission permission, JobHandler handler) {
         return new AdminRoute(
                 method,
                 "/api/v1/jobs" + subPath,
                 permission,
                 request -> {
                     if (jobs == null) {
-                        request.respondError(503, "jobs", "jobs are not available on this node", "");
+                        request.respondError(
+                                503, "jobs", "jobs are not available on this node", "");
                     } else {
                         handler.run(jobs, request);
                     }
@@ -45,7 +47,8 @@ record JobCalls(@Nullable JobScheduler jobs) {
     }
 
     private static void list(JobScheduler service, AdminRequest request) {
-        request.respond(200, Map.of("items", service.all().stream().map(JobCalls::toJson).toList()));
+        request.respond(
+                200, Map.of("items", service.all().stream().map(JobCalls::toJson).toList()));
     }
 
     private static Map<String, @Nullable Object> toJson(ScheduledJob job) {
@@ -99,7 +102,8 @@ record JobCalls(@Nullable JobScheduler jobs) {
         switch (outcome) {
             case JobOutcome.Done _ -> request.respond(200, Map.of("name", request.pathParam(0)));
             case JobOutcome.NotFound _ ->
-                    request.respondError(404, "no-job", "job not found: '" + request.pathParam(0) + "'", "");
+                    request.respondError(
+                            404, "no-job", "job not found: '" + request.pathParam(0) + "'", "");
             case JobOutcome.Rejected(boolean passing, String reason) ->
                     request.respondError(passing ? 503 : 400, "refused", reason, "");
             case JobOutcome.Unknown(String reason) ->

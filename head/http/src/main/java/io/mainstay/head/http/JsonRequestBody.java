@@ -41,7 +41,9 @@ final class JsonRequestBody {
             value = bytes.length == 0 ? MAPPER.createObjectNode() : MAPPER.readTree(bytes);
         } catch (JacksonException notJson) {
             throw new BadRequestException(
-                    "json", "the request body is not valid JSON: " + notJson.getOriginalMessage(), "an object");
+                    "json",
+                    "the request body is not valid JSON: " + notJson.getOriginalMessage(),
+                    "an object");
         }
         if (value instanceof ObjectNode object) {
             return new JsonRequestBody(object);
@@ -192,7 +194,8 @@ final class JsonRequestBody {
         SortedMap<String, String> strings = new TreeMap<>();
         for (Map.Entry<String, JsonNode> pair : object(name).properties()) {
             if (!pair.getValue().isValueNode()) {
-                throw invalidValue(name + "." + pair.getKey(), pair.getValue(), "a string or a number");
+                throw invalidValue(
+                        name + "." + pair.getKey(), pair.getValue(), "a string or a number");
             }
             strings.put(pair.getKey(), pair.getValue().asString());
         }
@@ -218,7 +221,8 @@ final class JsonRequestBody {
             } else if (item instanceof ObjectNode object) {
                 entries.add(new JsonRequestBody(object));
             } else {
-                throw invalidValue(name + "[" + entries.size() + "]", item, "a string or an object");
+                throw invalidValue(
+                        name + "[" + entries.size() + "]", item, "a string or an object");
             }
         }
         return entries;

@@ -34,12 +34,33 @@ final class LimitCalls {
 
     List<AdminRoute> routes(MessagingCallSupport support) {
         return List.of(
-                support.route(HttpMethod.GET, VHOST_LIMITS, AdminPermission.READ, LimitCalls::listVhostLimits),
-                support.route(HttpMethod.PUT, VHOST_LIMIT, AdminPermission.ADMINISTER, LimitCalls::putVhostLimit),
-                support.route(HttpMethod.DELETE, VHOST_LIMIT, AdminPermission.ADMINISTER, LimitCalls::deleteVhostLimit),
-                support.route(HttpMethod.GET, USER_LIMITS, AdminPermission.ADMINISTER, LimitCalls::listUserLimits),
-                support.route(HttpMethod.PUT, USER_LIMIT, AdminPermission.ADMINISTER, this::putUserLimit),
-                support.route(HttpMethod.DELETE, USER_LIMIT, AdminPermission.ADMINISTER, LimitCalls::deleteUserLimit));
+                support.route(
+                        HttpMethod.GET,
+                        VHOST_LIMITS,
+                        AdminPermission.READ,
+                        LimitCalls::listVhostLimits),
+                support.route(
+                        HttpMethod.PUT,
+                        VHOST_LIMIT,
+                        AdminPermission.ADMINISTER,
+                        LimitCalls::putVhostLimit),
+                support.route(
+                        HttpMethod.DELETE,
+                        VHOST_LIMIT,
+                        AdminPermission.ADMINISTER,
+                        LimitCalls::deleteVhostLimit),
+                support.route(
+                        HttpMethod.GET,
+                        USER_LIMITS,
+                        AdminPermission.ADMINISTER,
+                        LimitCalls::listUserLimits),
+                support.route(
+                        HttpMethod.PUT, USER_LIMIT, AdminPermission.ADMINISTER, this::putUserLimit),
+                support.route(
+                        HttpMethod.DELETE,
+                        USER_LIMIT,
+                        AdminPermission.ADMINISTER,
+                        LimitCalls::deleteUserLimit));
     }
 
     private static void listVhostLimits(AdminRequest request, Messaging messaging) {
@@ -88,7 +109,8 @@ final class LimitCalls {
                 "limit %s of virtual host %s".formatted(limit.key(), vhost));
     }
 
-    private void putUserLimit(AdminRequest request, Messaging messaging) throws BadRequestException {
+    private void putUserLimit(AdminRequest request, Messaging messaging)
+            throws BadRequestException {
         String user = request.pathParam(0);
         UserLimit limit = parseUserLimit(request);
         if (!MessagingCallSupport.requireUser(request, access, user)) {
@@ -112,7 +134,8 @@ final class LimitCalls {
                     int max = body.intValue("most", 0, Integer.MAX_VALUE, -1);
                     body.rejectUnknownFields();
                     if (max < 0) {
-                        throw new BadRequestException("most", "field 'most' is missing", "0 or more");
+                        throw new BadRequestException(
+                                "most", "field 'most' is missing", "0 or more");
                     }
                     MessagingCallSupport.change(
                             request, messaging, change.apply(max), description + " = " + max);
@@ -155,7 +178,8 @@ final class LimitCalls {
     private static UserLimit parseUserLimit(AdminRequest request) throws BadRequestException {
         UserLimit limit = UserLimit.of(request.pathParam(1));
         if (limit == null) {
-            throw unknownLimit(request, Arrays.stream(UserLimit.values()).map(UserLimit::key).toList());
+            throw unknownLimit(
+                    request, Arrays.stream(UserLimit.values()).map(UserLimit::key).toList());
         }
         return limit;
     }

@@ -52,12 +52,18 @@ record ListPager<T>(
         request.respond(200, fields);
     }
 
-    private List<T> filterByName(AdminRequest request, Collection<T> all) throws BadRequestException {
+    private List<T> filterByName(AdminRequest request, Collection<T> all)
+            throws BadRequestException {
         String query = request.query("name", "").toLowerCase(Locale.ROOT);
         return query.isEmpty()
                 ? List.copyOf(all)
                 : all.stream()
-                        .filter(item -> searchText.apply(item).toLowerCase(Locale.ROOT).contains(query))
+                        .filter(
+                                item ->
+                                        searchText
+                                                .apply(item)
+                                                .toLowerCase(Locale.ROOT)
+                                                .contains(query))
                         .toList();
     }
 

@@ -33,25 +33,42 @@ final class LockAndCounterCalls {
     List<AdminRoute> routes(CoordinationRouteFactory factory) {
         return List.of(
                 factory.route(HttpMethod.POST, "sessions", AdminPermission.LOCK, this::openSession),
-                factory.route(HttpMethod.PUT, "sessions/{session}", AdminPermission.LOCK, this::heartbeat),
-                factory.route(HttpMethod.DELETE, "sessions/{session}", AdminPermission.LOCK, this::closeSession),
+                factory.route(
+                        HttpMethod.PUT,
+                        "sessions/{session}",
+                        AdminPermission.LOCK,
+                        this::heartbeat),
+                factory.route(
+                        HttpMethod.DELETE,
+                        "sessions/{session}",
+                        AdminPermission.LOCK,
+                        this::closeSession),
                 factory.route(HttpMethod.GET, "locks", AdminPermission.READ, this::list),
                 factory.route(HttpMethod.GET, "locks/{lock}", AdminPermission.LOCK, this::show),
                 factory.route(HttpMethod.PUT, "locks/{lock}", AdminPermission.LOCK, this::acquire),
-                factory.route(HttpMethod.DELETE, "locks/{lock}", AdminPermission.LOCK, this::release),
+                factory.route(
+                        HttpMethod.DELETE, "locks/{lock}", AdminPermission.LOCK, this::release),
                 factory.route(HttpMethod.GET, "counters", AdminPermission.READ, this::listCounters),
-                factory.route(HttpMethod.GET, "counters/{counter}", AdminPermission.LOCK, this::counter),
-                factory.route(HttpMethod.POST, "counters/{counter}", AdminPermission.LOCK, this::add));
+                factory.route(
+                        HttpMethod.GET, "counters/{counter}", AdminPermission.LOCK, this::counter),
+                factory.route(
+                        HttpMethod.POST, "counters/{counter}", AdminPermission.LOCK, this::add));
     }
 
     private void openSession(AdminRequest request, Coordination coordination) {
         request.readBody(
                 BODY_BYTES,
                 body -> {
-                    int timeoutMs = body.intValue("timeoutMs", 1, MAX_SESSION_TIMEOUT_MS, DEFAULT_SESSION_TIMEOUT_MS);
+                    int timeoutMs =
+                            body.intValue(
+                                    "timeoutMs",
+                                    1,
+                                    MAX_SESSION_TIMEOUT_MS,
+                                    DEFAULT_SESSION_TIMEOUT_MS);
                     body.rejectUnknownFields();
                     coordination.openSession(
-                            timeoutMs, request.onLoop(outcome -> onSessionOpened(request, outcome)));
+                            timeoutMs,
+                            request.onLoop(outcome -> onSessionOpened(request, outcome)));
                 });
     }
 
@@ -63,7 +80,8 @@ final class LockAndCounterCalls {
                 fields.put("timeoutMs", open.timeoutMs());
                 request.respond(201, fields);
             }
-            case SessionOutcome.Expired _ -> request.respondError(503, "expired", "the session has expired", "");
+            case SessionOutcome.Expired _ ->
+                    request.respondError(503, "expired", "the session has expired", "");
             case SessionOutcome.Unavailable(String reason) ->
                     request.respondError(503, "UNAVAILABLE", reason, "");
         }
@@ -76,7 +94,8 @@ final class LockAndCounterCalls {
                 request.pathParam(0),
                 key ->
                         coordination.heartbeat(
-                                key.session(), request.onLoop(alive -> onHeartbeat(request, alive))));
+                                key.session(),
+                                request.onLoop(alive -> onHeartbeat(request, alive))));
     }
 
     private static void onHeartbeat(AdminRequest request, boolean alive) {
@@ -161,7 +180,8 @@ final class LockAndCounterCalls {
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException notANumber) {
-            throw new BadRequestException(name, name + " has an invalid value: '" + text + "'", "a number");
+            throw new BadRequestException(
+                    name, name + " has an invalid value: '" + text + "'", "a number");
         }
     }
 
@@ -172,7 +192,9 @@ final class LockAndCounterCalls {
                     String session = body.requiredString("session");
                     String holder = body.string("holder", "-");
                     int totalPermits = body.intValue("of", 1, LockRequest.ALL, LockRequest.ALL);
-                    int permits = body.intValue("permits", LockRequest.BARRIER, LockRequest.ALL, totalPermits);
+                    int permits =
+                            body.intValue(
+                                    "permits", LockRequest.BARRIER, LockRequest.ALL, totalPermits);
                     String data = body.string("data", "");
                     int waitMs = body.intValue("waitMs", 0, MAX_WAIT_MS, 0);
                     body.rejectUnknownFields();
@@ -221,7 +243,10 @@ final class LockAndCounterCalls {
             case LockOutcome.NotHeld _ -> request.respond(200, Map.of("released", false));
             case LockOutcome.Busy _ ->
                     request.respondError(
-                            409, "busy", "the lock is held by another client", "a retry of the same request, to keep waiting");
+                            409,
+                            "busy",
+                            "the lock is held by another client",
+                            "a retry of the same request, to keep waiting");
             case LockOutcome.Rejected(var reason) ->
                     request.respondError(status(reason), reason.name(), errorMessage(reason), "");
         }
@@ -244,7 +269,8 @@ final class LockAndCounterCalls {
                     "invalid lock request: names must have 1 to %d characters, data at most %d, and permits must be 0 to 'of'"
                             .formatted(LockRequest.MAX_NAME_CHARS, LockRequest.MAX_DATA_CHARS);
             case TOO_MANY -> "too many locks, or too many requests for this lock";
-            case UNAVAILABLE -> "the node is temporarily unavailable for writes: nothing was changed";
+            case UNAVAILABLE ->
+                    "the node is temporarily unavailable for writes: nothing was changed";
             case UNKNOWN -> "the outcome is unknown: retry the same request to find out";
         };
     }
@@ -292,7 +318,8 @@ final class LockAndCounterCalls {
                                 .addToCounter(
                                         name,
                                         delta,
-                                        request.onLoop(value -> respondCounter(request, name, value)));
+                                        request.onLoop(
+                                                value -> respondCounter(request, name, value)));
                     } else {
                         coordination
                                 .locks()
@@ -300,12 +327,14 @@ final class LockAndCounterCalls {
                                         name,
                                         delta,
                                         min,
-                                        request.onLoop(value -> onBoundedAdd(request, name, value)));
+                                        request.onLoop(
+                                                value -> onBoundedAdd(request, name, value)));
                     }
                 });
     }
 
-    private static void onBoundedAdd(AdminRequest request, String name, @Nullable OptionalLong value) {
+    private static void onBoundedAdd(
+            AdminRequest request, String name, @Nullable OptionalLong value) {
         if (value != null && value.isEmpty()) {
             request.respondError(409, "too-little", "the counter would fall below 'least'", "");
         } else {
@@ -315,7 +344,8 @@ final class LockAndCounterCalls {
 
     private static void respondCounter(AdminRequest request, String name, @Nullable Long value) {
         if (value == null) {
-            request.respondError(503, "UNAVAILABLE", "the counter is temporarily unavailable for writes", "");
+            request.respondError(
+                    503, "UNAVAILABLE", "the counter is temporarily unavailable for writes", "");
         } else {
             request.respond(200, counter(name, value));
         }

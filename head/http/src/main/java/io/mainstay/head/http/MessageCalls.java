@@ -60,8 +60,10 @@ final class MessageCalls {
                         publish + "/batch",
                         AdminPermission.CHANGE,
                         unlessBlocked(alarm, BatchPublisher::start)),
-                support.vhostRoute(HttpMethod.GET, messages, AdminPermission.CHANGE, MessageCalls::peek),
-                support.vhostRoute(HttpMethod.DELETE, messages, AdminPermission.CHANGE, MessageCalls::dequeue),
+                support.vhostRoute(
+                        HttpMethod.GET, messages, AdminPermission.CHANGE, MessageCalls::peek),
+                support.vhostRoute(
+                        HttpMethod.DELETE, messages, AdminPermission.CHANGE, MessageCalls::dequeue),
                 support.vhostRoute(
                         HttpMethod.POST,
                         "/api/v1/messaging/queues/{queue}/move",
@@ -93,8 +95,7 @@ final class MessageCalls {
         String find = request.query("find", "");
         QueueView queue = MessagingCallSupport.findQueue(request, vhost);
         if (queue != null) {
-            AdminAuditLog.log(
-                    request.principal(), "peek at queue " + queue.name(), "started");
+            AdminAuditLog.log(request.principal(), "peek at queue " + queue.name(), "started");
             QueueSession session = MessagingCallSupport.openSession(request, messaging);
             session.peek(
                     queue,
@@ -102,11 +103,13 @@ final class MessageCalls {
                     MAX_PEEKED_BYTES,
                     messages -> {
                         session.close();
-                        request.respond(200, MessageSearch.search(messages, find, count, bodyBytes));
+                        request.respond(
+                                200, MessageSearch.search(messages, find, count, bodyBytes));
                     },
                     rejected -> {
                         session.close();
-                        MessagingCallSupport.respondRejected(request, rejected.reason(), rejected.message());
+                        MessagingCallSupport.respondRejected(
+                                request, rejected.reason(), rejected.message());
                     });
         }
     }
@@ -116,7 +119,8 @@ final class MessageCalls {
         int count = request.query("count", 1, MessageDequeuer.MAX_COUNT);
         QueueView queue = MessagingCallSupport.findNonExclusiveQueue(request, vhost);
         if (queue != null) {
-            MessageDequeuer.start(request, MessagingCallSupport.openSession(request, messaging), queue, count);
+            MessageDequeuer.start(
+                    request, MessagingCallSupport.openSession(request, messaging), queue, count);
         }
     }
 
@@ -126,15 +130,21 @@ final class MessageCalls {
                 body -> {
                     String to = body.requiredString("target");
                     int limit =
-                            body.intValue("limit", 1, MessageMover.MAX_COUNT, MessageMover.MAX_COUNT);
+                            body.intValue(
+                                    "limit", 1, MessageMover.MAX_COUNT, MessageMover.MAX_COUNT);
                     body.rejectUnknownFields();
                     if (to.equals(request.pathParam(0))) {
                         throw new BadRequestException(
-                                "target", "the target is the same as the source queue", "another queue");
+                                "target",
+                                "the target is the same as the source queue",
+                                "another queue");
                     }
                     QueueView source = MessagingCallSupport.findNonExclusiveQueue(request, vhost);
                     QueueView target =
-                            source == null ? null : MessagingCallSupport.findNonExclusiveQueue(request, vhost, to);
+                            source == null
+                                    ? null
+                                    : MessagingCallSupport.findNonExclusiveQueue(
+                                            request, vhost, to);
                     if (source != null && target != null) {
                         MessageMover.start(
                                 request,
@@ -186,7 +196,11 @@ final class MessageCalls {
                     switch (outcome) {
                         case CONFIRMED -> request.respond(200, Map.of("queues", targets.size()));
                         case REJECTED ->
-                                request.respondError(409, "REJECTED", "a target queue is full and rejected the message", "");
+                                request.respondError(
+                                        409,
+                                        "REJECTED",
+                                        "a target queue is full and rejected the message",
+                                        "");
                         case FAILED ->
                                 request.respondError(
                                         503,
@@ -220,7 +234,8 @@ final class MessageCalls {
         FieldTable headers = AdminFieldTableJson.fromJson(body.object("headers"));
         PublishId id = parsePublishId(headers);
         if (!headers.isEmpty()) {
-            properties = properties.withHeaders(id == null ? headers : PublishId.stripHeaders(headers));
+            properties =
+                    properties.withHeaders(id == null ? headers : PublishId.stripHeaders(headers));
         }
         int priority = body.intValue("priority", 0, 255, 0);
         if (priority > 0) {
@@ -242,25 +257,31 @@ final class MessageCalls {
         return new ComposedMessage(exchange.name(), key, properties, payload, ttlMs, id);
     }
 
-    private static @Nullable PublishId parsePublishId(FieldTable headers) throws BadRequestException {
+    private static @Nullable PublishId parsePublishId(FieldTable headers)
+            throws BadRequestException {
         try {
             return PublishId.of(headers);
         } catch (FieldTableException invalid) {
             throw new BadRequestException(
                     "headers",
                     String.valueOf(invalid.getMessage()),
-                    PublishId.PUBLISHER_HEADER + " (string) and " + PublishId.SEQUENCE_HEADER + " (0 or more)");
+                    PublishId.PUBLISHER_HEADER
+                            + " (string) and "
+                            + PublishId.SEQUENCE_HEADER
+                            + " (0 or more)");
         }
     }
 
     private static String checkShortString(String name, String text) throws BadRequestException {
         if (text.getBytes(StandardCharsets.UTF_8).length > MAX_SHORT_STRING_BYTES) {
-            throw new BadRequestException(name, name + " is too long", MAX_SHORT_STRING_BYTES + " bytes");
+            throw new BadRequestException(
+                    name, name + " is too long", MAX_SHORT_STRING_BYTES + " bytes");
         }
         return text;
     }
 
-    private static byte[] decodePayload(String payload, String encoding) throws BadRequestException {
+    private static byte[] decodePayload(String payload, String encoding)
+            throws BadRequestException {
         byte[] bytes;
         switch (encoding) {
             case "text" -> bytes = payload.getBytes(StandardCharsets.UTF_8);
@@ -268,12 +289,15 @@ final class MessageCalls {
                 try {
                     bytes = Base64.getDecoder().decode(payload);
                 } catch (IllegalArgumentException notBase64) {
-                    throw new BadRequestException("payload", "payload is not valid base64", "base64");
+                    throw new BadRequestException(
+                            "payload", "payload is not valid base64", "base64");
                 }
             }
             default ->
                     throw new BadRequestException(
-                            "encoding", "encoding has an invalid value: '" + encoding + "'", "text, base64");
+                            "encoding",
+                            "encoding has an invalid value: '" + encoding + "'",
+                            "text, base64");
         }
         if (bytes.length > MAX_BODY_BYTES) {
             throw new BadRequestException(

@@ -34,7 +34,8 @@ final class MessageDequeuer {
     private final List<Map<String, @Nullable Object>> items = new ArrayList<>();
     private long responseBytes;
 
-    private MessageDequeuer(AdminRequest request, QueueSession session, QueueView queue, int count) {
+    private MessageDequeuer(
+            AdminRequest request, QueueSession session, QueueView queue, int count) {
         this.request = request;
         this.session = session;
         this.queue = queue;

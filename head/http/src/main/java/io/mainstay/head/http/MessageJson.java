@@ -47,7 +47,8 @@ final class MessageJson {
         try {
             return MessageProperties.of(message.properties());
         } catch (FieldTableException cause) {
-            throw new IllegalStateException("Cannot decode the properties of a stored message", cause);
+            throw new IllegalStateException(
+                    "Cannot decode the properties of a stored message", cause);
         }
     }
 

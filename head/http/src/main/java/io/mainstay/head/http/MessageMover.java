@@ -75,7 +75,8 @@ final class MessageMover {
                 },
                 rejected -> {
                     session.close();
-                    MessagingCallSupport.respondRejected(request, rejected.reason(), rejected.message());
+                    MessagingCallSupport.respondRejected(
+                            request, rejected.reason(), rejected.message());
                 });
     }
 
@@ -84,7 +85,11 @@ final class MessageMover {
         batchBytes = 0;
         // Stop if the client has disconnected. Messages already moved stay in the target.
         boolean clientGone = request.http().response().closed();
-        if (remaining == 0 || sourceEmpty || clientGone || !stopReason.isEmpty() || movedBytes >= MAX_CALL_BYTES) {
+        if (remaining == 0
+                || sourceEmpty
+                || clientGone
+                || !stopReason.isEmpty()
+                || movedBytes >= MAX_CALL_BYTES) {
             finish();
         } else {
             fetchNext();
@@ -92,7 +97,9 @@ final class MessageMover {
     }
 
     private void fetchNext() {
-        if (batch.size() < Math.min(MAX_BATCH_MESSAGES, remaining) && batchBytes < MAX_BATCH_BYTES && !sourceEmpty) {
+        if (batch.size() < Math.min(MAX_BATCH_MESSAGES, remaining)
+                && batchBytes < MAX_BATCH_BYTES
+                && !sourceEmpty) {
             session.get(source, false, this::onFetched);
         } else if (batch.isEmpty()) {
             finish();
@@ -155,7 +162,10 @@ final class MessageMover {
                 movedBytes += delivery.message().bodyBytes();
             }
             case REJECTED -> requeue(delivery, "the target queue is full and rejects messages");
-            case FAILED -> requeue(delivery, "the target queue did not confirm a message, which may now be in both queues");
+            case FAILED ->
+                    requeue(
+                            delivery,
+                            "the target queue did not confirm a message, which may now be in both queues");
         }
         unconfirmed--;
         if (unconfirmed == 0) {

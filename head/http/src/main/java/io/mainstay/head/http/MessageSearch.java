@@ -23,7 +23,8 @@ final class MessageSearch {
     /// @param messages the messages at the head of a queue
     /// @param query the string to find; if empty, every message matches
     /// @param count the max number of results
-    static Map<String, Object> search(List<Delivery> messages, String query, int count, int bodyBytes) {
+    static Map<String, Object> search(
+            List<Delivery> messages, String query, int count, int bodyBytes) {
         byte[] needle = query.getBytes(StandardCharsets.UTF_8);
         for (int i = 0; i < needle.length; i++) {
             needle[i] = toLowerAscii(needle[i]);
@@ -61,7 +62,8 @@ final class MessageSearch {
         int end = haystack.limit() - needle.length;
         for (int at = haystack.position(); at <= end; at++) {
             int matched = 0;
-            while (matched < needle.length && toLowerAscii(haystack.get(at + matched)) == needle[matched]) {
+            while (matched < needle.length
+                    && toLowerAscii(haystack.get(at + matched)) == needle[matched]) {
                 matched++;
             }
             if (matched == needle.length) {

@@ -39,21 +39,24 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
                 throws BadRequestException;
     }
 
-    AdminRoute route(HttpMethod method, String path, AdminPermission permission, MessagingHandler handler) {
+    AdminRoute route(
+            HttpMethod method, String path, AdminPermission permission, MessagingHandler handler) {
         return new AdminRoute(
                 method,
                 path,
                 permission,
                 request -> {
                     if (messaging == null) {
-                        request.respondError(503, "messaging", "messaging is not available on this node", "");
+                        request.respondError(
+                                503, "messaging", "messaging is not available on this node", "");
                     } else {
                         handler.run(request, messaging);
                     }
                 });
     }
 
-    AdminRoute vhostRoute(HttpMethod method, String path, AdminPermission permission, VhostHandler handler) {
+    AdminRoute vhostRoute(
+            HttpMethod method, String path, AdminPermission permission, VhostHandler handler) {
         return route(
                 method,
                 path,
@@ -84,7 +87,8 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
         return findNonExclusiveQueue(request, vhost, request.pathParam(0));
     }
 
-    static @Nullable QueueView findNonExclusiveQueue(AdminRequest request, VhostView vhost, String name) {
+    static @Nullable QueueView findNonExclusiveQueue(
+            AdminRequest request, VhostView vhost, String name) {
         QueueView queue = findQueue(request, vhost, name);
         if (queue != null && queue.isExclusive()) {
             request.respondError(
@@ -159,7 +163,10 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
                                         respondRejected(request, reason, message);
                                 case TopologyOutcome.Unknown(String message) ->
                                         request.respondError(
-                                                503, "UNKNOWN", message, "a retry of the same request");
+                                                503,
+                                                "UNKNOWN",
+                                                message,
+                                                "a retry of the same request");
                             }
                         });
         messaging
@@ -167,7 +174,8 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
                 .change(change)
                 .thenAccept(
                         outcome -> {
-                            AdminAuditLog.log(request.principal(), description, auditOutcome(outcome));
+                            AdminAuditLog.log(
+                                    request.principal(), description, auditOutcome(outcome));
                             response.accept(outcome);
                         });
     }
@@ -197,7 +205,8 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
         return false;
     }
 
-    static void respondRejected(AdminRequest request, TopologyOutcome.Reason reason, String message) {
+    static void respondRejected(
+            AdminRequest request, TopologyOutcome.Reason reason, String message) {
         int status =
                 switch (reason) {
                     case NOT_FOUND -> 404;

@@ -45,9 +45,15 @@ final class NodeCalls {
                 new AdminRoute(HttpMethod.GET, "/livez", AdminPermission.OPEN, NodeCalls::liveness),
                 new AdminRoute(HttpMethod.GET, "/readyz", AdminPermission.OPEN, this::readiness),
                 new AdminRoute(HttpMethod.GET, "/metrics", AdminPermission.READ, this::metrics),
-                new AdminRoute(HttpMethod.GET, "/api/v1/overview", AdminPermission.READ, this::overview),
-                new AdminRoute(HttpMethod.GET, "/api/v1/history", AdminPermission.READ, this::history),
-                new AdminRoute(HttpMethod.GET, "/api/v1/openapi.yaml", AdminPermission.READ, this::serveOpenApi));
+                new AdminRoute(
+                        HttpMethod.GET, "/api/v1/overview", AdminPermission.READ, this::overview),
+                new AdminRoute(
+                        HttpMethod.GET, "/api/v1/history", AdminPermission.READ, this::history),
+                new AdminRoute(
+                        HttpMethod.GET,
+                        "/api/v1/openapi.yaml",
+                        AdminPermission.READ,
+                        this::serveOpenApi));
     }
 
     private static void liveness(AdminRequest request) {
@@ -79,7 +85,9 @@ final class NodeCalls {
     static List<String> headsClosedByUsers(AdminServices services) {
         List<String> closed = new ArrayList<>(List.of("messaging"));
         if (services.overview().get().get("addresses") instanceof Map<?, ?> heads) {
-            AccessCalls.HEADS_CLOSED_BY_USERS.stream().filter(heads::containsKey).forEach(closed::add);
+            AccessCalls.HEADS_CLOSED_BY_USERS.stream()
+                    .filter(heads::containsKey)
+                    .forEach(closed::add);
         }
         return closed;
     }
@@ -91,7 +99,8 @@ final class NodeCalls {
     /// Long steps cover the last day, short steps the last hour.
     private void history(AdminRequest request) throws BadRequestException {
         int lastMs = request.query("lastMs", DEFAULT_HISTORY_MS, NodeHistory.DAY_MS);
-        int defaultStepMs = lastMs <= NodeHistory.HOUR_MS ? NodeHistory.STEP_MS : NodeHistory.LONG_STEP_MS;
+        int defaultStepMs =
+                lastMs <= NodeHistory.HOUR_MS ? NodeHistory.STEP_MS : NodeHistory.LONG_STEP_MS;
         int stepMs = request.query("stepMs", defaultStepMs, NodeHistory.LONG_STEP_MS);
         if (stepMs != NodeHistory.STEP_MS && stepMs != NodeHistory.LONG_STEP_MS) {
             throw new BadRequestException(

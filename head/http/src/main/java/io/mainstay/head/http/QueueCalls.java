@@ -41,17 +41,27 @@ final class QueueCalls {
         return List.of(
                 support.vhostRoute(HttpMethod.GET, QUEUES, AdminPermission.READ, this::list),
                 support.vhostRoute(HttpMethod.GET, QUEUE, AdminPermission.READ, this::show),
-                support.vhostRoute(HttpMethod.PUT, QUEUE, AdminPermission.CHANGE, QueueCalls::declare),
-                support.vhostRoute(HttpMethod.DELETE, QUEUE, AdminPermission.CHANGE, QueueCalls::delete),
-                support.vhostRoute(HttpMethod.POST, QUEUE + "/purge", AdminPermission.CHANGE, QueueCalls::purge));
+                support.vhostRoute(
+                        HttpMethod.PUT, QUEUE, AdminPermission.CHANGE, QueueCalls::declare),
+                support.vhostRoute(
+                        HttpMethod.DELETE, QUEUE, AdminPermission.CHANGE, QueueCalls::delete),
+                support.vhostRoute(
+                        HttpMethod.POST,
+                        QUEUE + "/purge",
+                        AdminPermission.CHANGE,
+                        QueueCalls::purge));
     }
 
     /// A queue and its stats, captured once per request because sorting reads them repeatedly.
-    private record QueueSnapshot(QueueView view, QueueStats stats, boolean up, @Nullable QueuePlacement placement) {
+    private record QueueSnapshot(
+            QueueView view, QueueStats stats, boolean up, @Nullable QueuePlacement placement) {
 
         static QueueSnapshot of(QueueView queue, Messaging messaging) {
             return new QueueSnapshot(
-                    queue, messaging.stats(queue), messaging.isAvailable(queue), messaging.placement(queue));
+                    queue,
+                    messaging.stats(queue),
+                    messaging.isAvailable(queue),
+                    messaging.placement(queue));
         }
     }
 
@@ -60,7 +70,9 @@ final class QueueCalls {
         new ListPager<QueueSnapshot>(snapshot -> snapshot.view.name(), comparators(), this::toJson)
                 .respond(
                         request,
-                        vhost.queues().stream().map(queue -> QueueSnapshot.of(queue, messaging)).toList());
+                        vhost.queues().stream()
+                                .map(queue -> QueueSnapshot.of(queue, messaging))
+                                .toList());
     }
 
     private Map<String, Comparator<QueueSnapshot>> comparators() {
@@ -73,10 +85,12 @@ final class QueueCalls {
                 "consumers", Comparator.comparingInt(snapshot -> snapshot.stats.consumers()),
                 "publishRate",
                         Comparator.comparingDouble(
-                                snapshot -> rate(snapshot, "published", snapshot.stats.published())),
+                                snapshot ->
+                                        rate(snapshot, "published", snapshot.stats.published())),
                 "deliverRate",
                         Comparator.comparingDouble(
-                                snapshot -> rate(snapshot, "delivered", snapshot.stats.delivered())),
+                                snapshot ->
+                                        rate(snapshot, "delivered", snapshot.stats.delivered())),
                 "ackRate",
                         Comparator.comparingDouble(
                                 snapshot -> rate(snapshot, "acked", snapshot.stats.acked())));
@@ -174,7 +188,9 @@ final class QueueCalls {
         String name = request.pathParam(0);
         if (name.startsWith(RESERVED_PREFIX) && vhost.queue(name) == null) {
             throw new BadRequestException(
-                    "name", "queue name '" + name + "' is reserved", "names that do not start with " + RESERVED_PREFIX);
+                    "name",
+                    "queue name '" + name + "' is reserved",
+                    "names that do not start with " + RESERVED_PREFIX);
         }
         request.readBody(
                 MessagingCallSupport.BODY_BYTES,
@@ -188,7 +204,8 @@ final class QueueCalls {
                                     "",
                                     AdminFieldTableJson.fromJson(body.object("arguments")));
                     body.rejectUnknownFields();
-                    MessagingCallSupport.change(request, messaging, declare, "queue " + request.pathParam(0));
+                    MessagingCallSupport.change(
+                            request, messaging, declare, "queue " + request.pathParam(0));
                 });
     }
 
@@ -218,7 +235,8 @@ final class QueueCalls {
                     "");
         } else if (queue != null) {
             QueueSession session = MessagingCallSupport.openSession(request, messaging);
-            session.purge(queue, respondWithCount(request, session, "purge of queue " + queue.name()));
+            session.purge(
+                    queue, respondWithCount(request, session, "purge of queue " + queue.name()));
         }
     }
 
@@ -228,7 +246,8 @@ final class QueueCalls {
             session.close();
             switch (outcome) {
                 case CountOutcome.Done(long messages) -> {
-                    AdminAuditLog.log(request.principal(), label, "done, " + messages + " messages");
+                    AdminAuditLog.log(
+                            request.principal(), label, "done, " + messages + " messages");
                     request.respond(200, Map.of("messages", messages));
                 }
                 case CountOutcome.Rejected(var reason, String message) -> {

@@ -1,10 +1,10 @@
 package io.mainstay.head.http;
 
-import io.mainstay.registry.api.RegisteredInstance.Endpoint;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
-import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.RegisteredInstance.Endpoint;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +32,8 @@ final class RegistrationBodyParser {
 
     /// @param key the instance key; its service name is upper-cased, as Eureka clients do, so that
     ///     one service does not appear under two names
-    static InstanceRegistration parse(InstanceKey key, JsonRequestBody body) throws BadRequestException {
+    static InstanceRegistration parse(InstanceKey key, JsonRequestBody body)
+            throws BadRequestException {
         String service = key.service().toUpperCase(Locale.ROOT);
         String host = body.requiredString("host");
         int durationMs = body.intValue("leaseDurationMs", MIN_LEASE_MS, MAX_LEASE_MS, MAX_LEASE_MS);
@@ -90,6 +91,8 @@ final class RegistrationBodyParser {
             }
         }
         throw new BadRequestException(
-                "status", "status has an invalid value: '" + value + "'", Arrays.toString(ServiceInstanceStatus.values()));
+                "status",
+                "status has an invalid value: '" + value + "'",
+                Arrays.toString(ServiceInstanceStatus.values()));
     }
 }

@@ -3,15 +3,15 @@ package io.mainstay.head.http;
 import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.web.SocketAddresses;
 import io.mainstay.registry.api.ChangeOutcome;
-import io.mainstay.registry.api.RegisteredInstance;
-import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
-import io.mainstay.registry.api.LeaseView;
 import io.mainstay.registry.api.ClientOrigin;
-import io.mainstay.registry.api.ProtectionView;
+import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
-import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.api.LeaseView;
+import io.mainstay.registry.api.ProtectionView;
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.vertx.core.http.HttpMethod;
 
 import java.util.ArrayList;
@@ -39,19 +39,45 @@ final class RegistryCalls {
 
     List<AdminRoute> routes() {
         return List.of(
-                new AdminRoute(HttpMethod.GET, ROOT + "/namespaces", AdminPermission.READ, this::listNamespaces),
-                new AdminRoute(HttpMethod.GET, ROOT + "/services", AdminPermission.READ_NAMESPACE, this::listServices),
+                new AdminRoute(
+                        HttpMethod.GET,
+                        ROOT + "/namespaces",
+                        AdminPermission.READ,
+                        this::listNamespaces),
+                new AdminRoute(
+                        HttpMethod.GET,
+                        ROOT + "/services",
+                        AdminPermission.READ_NAMESPACE,
+                        this::listServices),
                 new AdminRoute(
                         HttpMethod.GET,
                         ROOT + "/services/{service}",
                         AdminPermission.READ_NAMESPACE,
                         this::showService),
-                new AdminRoute(HttpMethod.GET, ROOT + "/events", AdminPermission.READ_NAMESPACE, this::streamEvents),
-                new AdminRoute(HttpMethod.GET, ROOT + "/protection", AdminPermission.READ, this::showProtection),
-                new AdminRoute(HttpMethod.PUT, ROOT + "/protection", AdminPermission.CHANGE, this::setProtection),
-                new AdminRoute(HttpMethod.GET, INSTANCE, AdminPermission.READ_NAMESPACE, this::show),
-                new AdminRoute(HttpMethod.PUT, INSTANCE, AdminPermission.CHANGE_NAMESPACE, this::register),
-                new AdminRoute(HttpMethod.DELETE, INSTANCE, AdminPermission.CHANGE_NAMESPACE, this::cancel),
+                new AdminRoute(
+                        HttpMethod.GET,
+                        ROOT + "/events",
+                        AdminPermission.READ_NAMESPACE,
+                        this::streamEvents),
+                new AdminRoute(
+                        HttpMethod.GET,
+                        ROOT + "/protection",
+                        AdminPermission.READ,
+                        this::showProtection),
+                new AdminRoute(
+                        HttpMethod.PUT,
+                        ROOT + "/protection",
+                        AdminPermission.CHANGE,
+                        this::setProtection),
+                new AdminRoute(
+                        HttpMethod.GET, INSTANCE, AdminPermission.READ_NAMESPACE, this::show),
+                new AdminRoute(
+                        HttpMethod.PUT, INSTANCE, AdminPermission.CHANGE_NAMESPACE, this::register),
+                new AdminRoute(
+                        HttpMethod.DELETE,
+                        INSTANCE,
+                        AdminPermission.CHANGE_NAMESPACE,
+                        this::cancel),
                 new AdminRoute(
                         HttpMethod.PUT,
                         INSTANCE + "/status",
@@ -63,7 +89,10 @@ final class RegistryCalls {
                         AdminPermission.CHANGE_NAMESPACE,
                         this::clearOverride),
                 new AdminRoute(
-                        HttpMethod.PUT, INSTANCE + "/weight", AdminPermission.CHANGE_NAMESPACE, this::setWeight),
+                        HttpMethod.PUT,
+                        INSTANCE + "/weight",
+                        AdminPermission.CHANGE_NAMESPACE,
+                        this::setWeight),
                 new AdminRoute(
                         HttpMethod.DELETE,
                         INSTANCE + "/weight",
@@ -77,7 +106,8 @@ final class RegistryCalls {
     }
 
     private static InstanceKey key(AdminRequest request) throws BadRequestException {
-        return new InstanceKey(request.namespace(), normalizeService(request.pathParam(0)), request.pathParam(1));
+        return new InstanceKey(
+                request.namespace(), normalizeService(request.pathParam(0)), request.pathParam(1));
     }
 
     /// Service names are stored in upper case, as in Eureka, but operators can type them in any
@@ -181,7 +211,8 @@ final class RegistryCalls {
 
     private void override(AdminRequest request) throws BadRequestException {
         InstanceKey key = key(request);
-        ServiceInstanceStatus status = RegistrationBodyParser.parseStatus(request.query("value", ""));
+        ServiceInstanceStatus status =
+                RegistrationBodyParser.parseStatus(request.query("value", ""));
         registry.override(key, status, responder(request, "status of " + key + " = " + status));
     }
 
@@ -199,12 +230,16 @@ final class RegistryCalls {
     private void setWeight(AdminRequest request) throws BadRequestException {
         InstanceKey key = key(request);
         int weight = RegistrationBodyParser.parseWeight(request.query("value", ""));
-        registry.overrideWeight(key, weight, responder(request, "weight of " + key + " = " + weight));
+        registry.overrideWeight(
+                key, weight, responder(request, "weight of " + key + " = " + weight));
     }
 
     private void clearWeight(AdminRequest request) throws BadRequestException {
         InstanceKey key = key(request);
-        registry.overrideWeight(key, ServiceRegistry.OWNER_WEIGHT, responder(request, "weight of " + key + " cleared"));
+        registry.overrideWeight(
+                key,
+                ServiceRegistry.OWNER_WEIGHT,
+                responder(request, "weight of " + key + " cleared"));
     }
 
     /// Releases eviction protection for one service, or for all services in the namespace.
@@ -215,7 +250,11 @@ final class RegistryCalls {
                 requested.isEmpty()
                         ? List.copyOf(registry.view(namespace).services().keySet())
                         : List.of(requested);
-        String description = "release of eviction protection for " + namespace + "/" + (requested.isEmpty() ? "*" : requested);
+        String description =
+                "release of eviction protection for "
+                        + namespace
+                        + "/"
+                        + (requested.isEmpty() ? "*" : requested);
         Consumer<ChangeOutcome> response = responder(request, description);
         if (services.isEmpty()) {
             response.accept(new ChangeOutcome.Done(0));
@@ -229,7 +268,8 @@ final class RegistryCalls {
                     outcome -> {
                         // A service that has disappeared in the meantime has nothing to release.
                         if (remaining.decrementAndGet() == 0) {
-                            response.accept(requested.isEmpty() ? new ChangeOutcome.Done(0) : outcome);
+                            response.accept(
+                                    requested.isEmpty() ? new ChangeOutcome.Done(0) : outcome);
                         }
                     });
         }
@@ -257,9 +297,14 @@ final class RegistryCalls {
         ProtectionView all = registry.protection();
         List<ProtectionView.Scope> visible =
                 all.services().stream()
-                        .filter(scope -> AdminPermission.READ_NAMESPACE.appliesIn(principal, scope.namespace()))
+                        .filter(
+                                scope ->
+                                        AdminPermission.READ_NAMESPACE.appliesIn(
+                                                principal, scope.namespace()))
                         .toList();
-        request.respond(200, AdminJson.protection(new ProtectionView(all.enabled(), all.global(), visible)));
+        request.respond(
+                200,
+                AdminJson.protection(new ProtectionView(all.enabled(), all.global(), visible)));
     }
 
     private void setProtection(AdminRequest request) throws BadRequestException {
@@ -300,7 +345,8 @@ final class RegistryCalls {
                             rejected.message(),
                             "");
             case ChangeOutcome.Unknown unknown ->
-                    request.respondError(503, "UNKNOWN", unknown.message(), "a retry of the same request");
+                    request.respondError(
+                            503, "UNKNOWN", unknown.message(), "a retry of the same request");
         }
     }
 }

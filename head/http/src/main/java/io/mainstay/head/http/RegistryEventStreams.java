@@ -1,9 +1,9 @@
 package io.mainstay.head.http;
 
 import io.mainstay.head.base.ClientPrincipal;
-import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.RegistryView.Change;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerResponse;
@@ -29,7 +29,8 @@ final class RegistryEventStreams {
     private final AtomicInteger openStreams = new AtomicInteger();
 
     /// @param authorized whether a user can read a namespace; re-checked before changes are sent
-    RegistryEventStreams(ServiceRegistry registry, BiPredicate<ClientPrincipal, String> authorized) {
+    RegistryEventStreams(
+            ServiceRegistry registry, BiPredicate<ClientPrincipal, String> authorized) {
         this.registry = registry;
         this.authorized = authorized;
     }
@@ -98,7 +99,8 @@ final class RegistryEventStreams {
             }
             for (Change change : view.recent()) {
                 if (change.sequence() > sentSequence) {
-                    response.write("event: change\ndata: " + AdminJson.serialize(toJson(change)) + "\n\n");
+                    response.write(
+                            "event: change\ndata: " + AdminJson.serialize(toJson(change)) + "\n\n");
                 }
             }
             sentSequence = view.sequence();

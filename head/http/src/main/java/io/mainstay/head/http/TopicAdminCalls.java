@@ -2,10 +2,10 @@ package io.mainstay.head.http;
 
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.PartitionOffsets;
-import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicChangeOutcome;
 import io.mainstay.topics.api.TopicSetting;
+import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 import io.vertx.core.http.HttpMethod;
 
@@ -39,25 +39,65 @@ record TopicAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGroupAdmin g
 
     List<AdminRoute> routes() {
         return List.of(
-                route(HttpMethod.GET, TOPICS, AdminPermission.READ, logs, TopicAdminCalls::listTopics),
-                route(HttpMethod.GET, TOPIC, AdminPermission.READ, logs, TopicAdminCalls::showTopic),
+                route(
+                        HttpMethod.GET,
+                        TOPICS,
+                        AdminPermission.READ,
+                        logs,
+                        TopicAdminCalls::listTopics),
+                route(
+                        HttpMethod.GET,
+                        TOPIC,
+                        AdminPermission.READ,
+                        logs,
+                        TopicAdminCalls::showTopic),
                 route(HttpMethod.PUT, TOPIC, AdminPermission.CHANGE, logs, TopicAdminCalls::put),
-                route(HttpMethod.DELETE, TOPIC, AdminPermission.CHANGE, logs, TopicAdminCalls::delete),
-                route(HttpMethod.GET, RECORDS, AdminPermission.CHANGE, logs, TopicRecordCalls::browse),
-                route(HttpMethod.GET, GROUPS, AdminPermission.READ, groups, TopicAdminCalls::groups),
-                route(HttpMethod.GET, GROUP, AdminPermission.READ, groups, TopicAdminCalls::showGroup),
-                route(HttpMethod.PUT, GROUP_OFFSETS, AdminPermission.CHANGE, groups, this::resetOffsets));
+                route(
+                        HttpMethod.DELETE,
+                        TOPIC,
+                        AdminPermission.CHANGE,
+                        logs,
+                        TopicAdminCalls::delete),
+                route(
+                        HttpMethod.GET,
+                        RECORDS,
+                        AdminPermission.CHANGE,
+                        logs,
+                        TopicRecordCalls::browse),
+                route(
+                        HttpMethod.GET,
+                        GROUPS,
+                        AdminPermission.READ,
+                        groups,
+                        TopicAdminCalls::groups),
+                route(
+                        HttpMethod.GET,
+                        GROUP,
+                        AdminPermission.READ,
+                        groups,
+                        TopicAdminCalls::showGroup),
+                route(
+                        HttpMethod.PUT,
+                        GROUP_OFFSETS,
+                        AdminPermission.CHANGE,
+                        groups,
+                        this::resetOffsets));
     }
 
     private static <T> AdminRoute route(
-            HttpMethod method, String path, AdminPermission permission, @Nullable T service, ServiceHandler<T> handler) {
+            HttpMethod method,
+            String path,
+            AdminPermission permission,
+            @Nullable T service,
+            ServiceHandler<T> handler) {
         return new AdminRoute(
                 method,
                 path,
                 permission,
                 request -> {
                     if (service == null) {
-                        request.respondError(503, "topics", "topics are not available on this node", "");
+                        request.respondError(
+                                503, "topics", "topics are not available on this node", "");
                     } else {
                         handler.run(request, service);
                     }
@@ -87,7 +127,8 @@ record TopicAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGroupAdmin g
     private static @Nullable TopicView findTopic(AdminRequest request, TopicStore logs) {
         TopicView topic = logs.topics().topic(request.pathParam(0));
         if (topic == null) {
-            request.respondError(404, "no-topic", "topic not found: '" + request.pathParam(0) + "'", "");
+            request.respondError(
+                    404, "no-topic", "topic not found: '" + request.pathParam(0) + "'", "");
         }
         return topic;
     }
@@ -133,7 +174,10 @@ record TopicAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGroupAdmin g
                     TopicView existing = logs.topics().topic(name);
                     if (existing == null) {
                         int partitionCount = Math.max(1, partitions);
-                        change(request, logs, new TopicChange.Create(name, partitionCount, settings));
+                        change(
+                                request,
+                                logs,
+                                new TopicChange.Create(name, partitionCount, settings));
                     } else if (partitions != 0 && partitions != existing.partitions()) {
                         change(
                                 request,
@@ -161,17 +205,22 @@ record TopicAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGroupAdmin g
         change(request, logs, change, () -> request.respond(200, Map.of("name", change.name())));
     }
 
-    private static void change(AdminRequest request, TopicStore logs, TopicChange change, Runnable onSuccess) {
+    private static void change(
+            AdminRequest request, TopicStore logs, TopicChange change, Runnable onSuccess) {
         Consumer<TopicChangeOutcome> response =
                 request.onLoop(
                         outcome -> {
                             switch (outcome) {
                                 case TopicChangeOutcome.Done _ -> onSuccess.run();
                                 case TopicChangeOutcome.Rejected(var reason, String message) ->
-                                        request.respondError(status(reason), reason.name(), message, "");
+                                        request.respondError(
+                                                status(reason), reason.name(), message, "");
                                 case TopicChangeOutcome.Unknown(String message) ->
                                         request.respondError(
-                                                503, "UNKNOWN", message, "a retry of the same request");
+                                                503,
+                                                "UNKNOWN",
+                                                message,
+                                                "a retry of the same request");
                             }
                         });
         logs.change(change)
@@ -202,7 +251,9 @@ record TopicAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGroupAdmin g
                                         200,
                                         Map.of(
                                                 "items",
-                                                all.stream().map(TopicAdminCalls::groupSummary).toList())));
+                                                all.stream()
+                                                        .map(TopicAdminCalls::groupSummary)
+                                                        .toList())));
         respond(request, groups.list(), response);
     }
 
@@ -254,7 +305,8 @@ record TopicAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGroupAdmin g
     private void resetOffsets(AdminRequest request, ConsumerGroupAdmin service) {
         TopicView topic = logs == null ? null : logs.topics().topic(request.pathParam(1));
         if (topic == null) {
-            request.respondError(404, "no-topic", "topic not found: '" + request.pathParam(1) + "'", "");
+            request.respondError(
+                    404, "no-topic", "topic not found: '" + request.pathParam(1) + "'", "");
             return;
         }
         request.readBody(
@@ -264,12 +316,15 @@ record TopicAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGroupAdmin g
                     boolean dryRun = body.booleanValue("dryRun", false);
                     body.rejectUnknownFields();
                     Consumer<ConsumerGroupAdmin.ResetOutcome> response =
-                            request.onLoop(outcome -> onOffsetsReset(request, topic, outcome, dryRun));
-                    service.resetOffsets(request.pathParam(0), topic, to, dryRun).thenAccept(response);
+                            request.onLoop(
+                                    outcome -> onOffsetsReset(request, topic, outcome, dryRun));
+                    service.resetOffsets(request.pathParam(0), topic, to, dryRun)
+                            .thenAccept(response);
                 });
     }
 
-    private static ConsumerGroupAdmin.ResetTarget parseTarget(String to) throws BadRequestException {
+    private static ConsumerGroupAdmin.ResetTarget parseTarget(String to)
+            throws BadRequestException {
         if (to.equals("earliest")) {
             return new ConsumerGroupAdmin.ResetTarget.Earliest();
         }
@@ -279,7 +334,8 @@ record TopicAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGroupAdmin g
         try {
             return to.matches("\\d+")
                     ? new ConsumerGroupAdmin.ResetTarget.Offset(Long.parseLong(to))
-                    : new ConsumerGroupAdmin.ResetTarget.Since(OffsetDateTime.parse(to).toInstant().toEpochMilli());
+                    : new ConsumerGroupAdmin.ResetTarget.Since(
+                            OffsetDateTime.parse(to).toInstant().toEpochMilli());
         } catch (DateTimeParseException | NumberFormatException e) {
             throw new BadRequestException(
                     "bad-target",
@@ -289,17 +345,22 @@ record TopicAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGroupAdmin g
     }
 
     private static void onOffsetsReset(
-            AdminRequest request, TopicView topic, ConsumerGroupAdmin.ResetOutcome outcome, boolean dryRun) {
+            AdminRequest request,
+            TopicView topic,
+            ConsumerGroupAdmin.ResetOutcome outcome,
+            boolean dryRun) {
         if (!dryRun) {
             AdminAuditLog.log(
                     request.principal(),
-                    "offset reset of group %s for topic %s".formatted(request.pathParam(0), topic.name()),
+                    "offset reset of group %s for topic %s"
+                            .formatted(request.pathParam(0), topic.name()),
                     outcome instanceof ConsumerGroupAdmin.ResetOutcome.Done ? "done" : "failed");
         }
         switch (outcome) {
             case ConsumerGroupAdmin.ResetOutcome.Rejected(String message) ->
                     request.respondError(409, "not-moved", message, "");
-            case ConsumerGroupAdmin.ResetOutcome.Done(List<ConsumerGroupAdmin.OffsetChange> moves) -> {
+            case ConsumerGroupAdmin.ResetOutcome.Done(
+                            List<ConsumerGroupAdmin.OffsetChange> moves) -> {
                 List<Map<String, Object>> partitions = new ArrayList<>();
                 for (ConsumerGroupAdmin.OffsetChange move : moves) {
                     Map<String, Object> fields = new LinkedHashMap<>();

@@ -1,9 +1,9 @@
 package io.mainstay.head.http;
 
 import io.mainstay.topics.api.PartitionOffsets;
-import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.RecordSearch;
 import io.mainstay.topics.api.RecordSearch.RecordPreview;
+import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 
 import org.jspecify.annotations.Nullable;
@@ -33,7 +33,8 @@ final class TopicRecordCalls {
         String partition = request.pathParam(1);
         int index = partition.matches("\\d{1,9}") ? Integer.parseInt(partition) : -1;
         boolean exists = topic != null && index >= 0 && topic.hasPartition(index);
-        PartitionOffsets position = topic == null || !exists ? null : logs.localOffsets(topic, index);
+        PartitionOffsets position =
+                topic == null || !exists ? null : logs.localOffsets(topic, index);
         if (topic == null || position == null) {
             request.respondError(
                     exists ? 503 : 404,
@@ -55,7 +56,8 @@ final class TopicRecordCalls {
                         key.isEmpty() ? null : key.getBytes(StandardCharsets.UTF_8),
                         count,
                         request.query("bodyBytes", DEFAULT_BODY_BYTES, MAX_BODY_BYTES));
-        AdminAuditLog.log(request.principal(), "browsing records of topic " + topic.name(), "started");
+        AdminAuditLog.log(
+                request.principal(), "browsing records of topic " + topic.name(), "started");
         Consumer<RecordSearch.Result> response = request.onLoop(result -> respond(request, result));
         logs.search(search).thenAccept(response);
     }
@@ -103,7 +105,8 @@ final class TopicRecordCalls {
         fields.put("bytes", record.bytes());
         byte[] value = record.value();
         boolean truncated = value != null && value.length < record.bytes();
-        String text = value == null ? "" : MessageJson.decodeUtf8(ByteBuffer.wrap(value), truncated);
+        String text =
+                value == null ? "" : MessageJson.decodeUtf8(ByteBuffer.wrap(value), truncated);
         fields.put(
                 "payload",
                 value == null

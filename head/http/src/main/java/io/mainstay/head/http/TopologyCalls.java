@@ -101,13 +101,15 @@ final class TopologyCalls {
                         HttpMethod.GET,
                         BASE + "exchanges",
                         AdminPermission.READ,
-                        (request, messaging, vhostView) -> EXCHANGES.respond(request, vhostView.exchanges())));
+                        (request, messaging, vhostView) ->
+                                EXCHANGES.respond(request, vhostView.exchanges())));
         routes.add(
                 support.vhostRoute(
                         HttpMethod.GET,
                         exchange,
                         AdminPermission.READ,
-                        (request, messaging, vhostView) -> showExchange(request, messaging, vhostView)));
+                        (request, messaging, vhostView) ->
+                                showExchange(request, messaging, vhostView)));
         routes.add(
                 support.vhostRoute(
                         HttpMethod.PUT,
@@ -146,7 +148,8 @@ final class TopologyCalls {
                                         new TopologyChange.DeleteExchange(
                                                 vhostView.name(),
                                                 request.pathParam(0),
-                                                MessagingCallSupport.queryFlag(request, "ifUnused")),
+                                                MessagingCallSupport.queryFlag(
+                                                        request, "ifUnused")),
                                         "exchange " + request.pathParam(0),
                                         notFoundMessage("exchange", request, vhostView))));
         routes.add(
@@ -154,7 +157,8 @@ final class TopologyCalls {
                         HttpMethod.GET,
                         BASE + "bindings",
                         AdminPermission.READ,
-                        (request, messaging, vhostView) -> BINDINGS.respond(request, findBindings(request, vhostView))));
+                        (request, messaging, vhostView) ->
+                                BINDINGS.respond(request, findBindings(request, vhostView))));
         for (boolean bind : new boolean[] {true, false}) {
             routes.add(
                     support.vhostRoute(
@@ -164,7 +168,10 @@ final class TopologyCalls {
                             (request, messaging, vhostView) ->
                                     request.readBody(
                                             MessagingCallSupport.BODY_BYTES,
-                                            body -> bind(request, messaging, vhostView, body, bind))));
+                                            body ->
+                                                    bind(
+                                                            request, messaging, vhostView, body,
+                                                            bind))));
         }
         routes.add(
                 support.vhostRoute(
@@ -189,7 +196,10 @@ final class TopologyCalls {
                                                 MessagingCallSupport.change(
                                                         request,
                                                         messaging,
-                                                        parsePolicy(vhostView, request.pathParam(0), body),
+                                                        parsePolicy(
+                                                                vhostView,
+                                                                request.pathParam(0),
+                                                                body),
                                                         "policy " + request.pathParam(0)))));
         routes.add(
                 support.vhostRoute(
@@ -203,7 +213,8 @@ final class TopologyCalls {
                                         new TopologyChange.DeletePolicy(
                                                 vhostView.name(),
                                                 request.pathParam(0),
-                                                MessagingCallSupport.queryFlag(request, "operator")),
+                                                MessagingCallSupport.queryFlag(
+                                                        request, "operator")),
                                         "policy " + request.pathParam(0),
                                         notFoundMessage("policy", request, vhostView))));
         routes.add(
@@ -256,14 +267,16 @@ final class TopologyCalls {
                                                 request.pathParam(0), vhostView.name()),
                                         "permissions of " + request.pathParam(0),
                                         "user '%s' has no permissions in virtual host '%s'"
-                                                .formatted(request.pathParam(0), vhostView.name()))));
+                                                .formatted(
+                                                        request.pathParam(0), vhostView.name()))));
         return routes;
     }
 
     private static void showExchange(AdminRequest request, Messaging messaging, VhostView vhost) {
         ExchangeView exchange = vhost.exchange(request.pathParam(0));
         if (exchange == null) {
-            request.respondError(404, "no-exchange", notFoundMessage("exchange", request, vhost), "");
+            request.respondError(
+                    404, "no-exchange", notFoundMessage("exchange", request, vhost), "");
         } else {
             Map<String, @Nullable Object> fields = toJson(exchange);
             fields.put("bindingsFrom", vhost.bindingsFrom(exchange.name()).size());
@@ -301,7 +314,11 @@ final class TopologyCalls {
     }
 
     private static void bind(
-            AdminRequest request, Messaging messaging, VhostView vhost, JsonRequestBody body, boolean bind)
+            AdminRequest request,
+            Messaging messaging,
+            VhostView vhost,
+            JsonRequestBody body,
+            boolean bind)
             throws BadRequestException {
         String source = body.requiredString("source");
         String destination = body.requiredString("destination");
@@ -402,7 +419,8 @@ final class TopologyCalls {
             throws BadRequestException {
         String name = request.pathParam(0);
         VhostProfile profile =
-                VhostProfile.of(messaging.topology().view().vhost(name)).withDescription(description);
+                VhostProfile.of(messaging.topology().view().vhost(name))
+                        .withDescription(description);
         if (type != null) {
             profile = profile.withDefaultQueueType(parseQueueType(type));
         }

@@ -1,13 +1,13 @@
 package io.mainstay.head.http;
 
 import io.mainstay.transactions.api.GlobalTransaction;
-import io.mainstay.transactions.api.TransactionStatus;
-import io.mainstay.transactions.api.TransactionKind;
-import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.Position;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
+import io.mainstay.transactions.api.TransactionKind;
+import io.mainstay.transactions.api.TransactionOutcome;
+import io.mainstay.transactions.api.TransactionStatus;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,8 @@ final class TransactionCalls {
     }
 
     private interface TransactionHandler {
-        void run(GlobalTransactionCoordinator transactions, AdminRequest request) throws BadRequestException;
+        void run(GlobalTransactionCoordinator transactions, AdminRequest request)
+                throws BadRequestException;
     }
 
     List<AdminRoute> routes() {
@@ -62,25 +63,39 @@ final class TransactionCalls {
                 (service, request) -> operate(service, request, action));
     }
 
-    private AdminRoute route(HttpMethod method, String subPath, AdminPermission permission, TransactionHandler handler) {
+    private AdminRoute route(
+            HttpMethod method,
+            String subPath,
+            AdminPermission permission,
+            TransactionHandler handler) {
         return route(method, "/api/v1/transactions", subPath, permission, handler);
     }
 
-    private AdminRoute route(HttpMethod method, String path, String subPath, AdminPermission permission, TransactionHandler handler) {
+    private AdminRoute route(
+            HttpMethod method,
+            String path,
+            String subPath,
+            AdminPermission permission,
+            TransactionHandler handler) {
         return new AdminRoute(
                 method,
                 path + subPath,
                 permission,
                 request -> {
                     if (transactions == null) {
-                        request.respondError(503, "transactions", "transactions are not available on this node", "");
+                        request.respondError(
+                                503,
+                                "transactions",
+                                "transactions are not available on this node",
+                                "");
                     } else {
                         handler.run(transactions, request);
                     }
                 });
     }
 
-    private void list(GlobalTransactionCoordinator service, AdminRequest request) throws BadRequestException {
+    private void list(GlobalTransactionCoordinator service, AdminRequest request)
+            throws BadRequestException {
         Predicate<GlobalTransaction> filter = any -> true;
         TransactionStatus status = queryEnum(request, "status", TransactionStatus.values());
         if (status != null) {
@@ -109,7 +124,8 @@ final class TransactionCalls {
         request.respond(200, fields);
     }
 
-    private static void listDiscrepancies(GlobalTransactionCoordinator service, AdminRequest request) {
+    private static void listDiscrepancies(
+            GlobalTransactionCoordinator service, AdminRequest request) {
         request.respond(
                 200,
                 Map.of(
@@ -163,7 +179,9 @@ final class TransactionCalls {
         throw new BadRequestException(
                 name,
                 name + " has an invalid value: '" + text + "'",
-                Arrays.stream(values).map(TransactionJson::lowerCaseName).collect(Collectors.joining(", ")));
+                Arrays.stream(values)
+                        .map(TransactionJson::lowerCaseName)
+                        .collect(Collectors.joining(", ")));
     }
 
     private static Position parseCursor(String text) throws BadRequestException {
@@ -176,7 +194,9 @@ final class TransactionCalls {
                     Long.parseLong(text.substring(0, Math.max(0, dash))), text.substring(dash + 1));
         } catch (NumberFormatException malformed) {
             throw new BadRequestException(
-                    "after", "after has an invalid value: '" + text + "'", "the 'next' value of an earlier response");
+                    "after",
+                    "after has an invalid value: '" + text + "'",
+                    "the 'next' value of an earlier response");
         }
     }
 
@@ -193,11 +213,14 @@ final class TransactionCalls {
         request.respondError(
                 404,
                 "not-found",
-                "transaction " + request.pathParam(0) + " not found: it never existed, or is no longer retained",
+                "transaction "
+                        + request.pathParam(0)
+                        + " not found: it never existed, or is no longer retained",
                 "");
     }
 
-    private void operate(GlobalTransactionCoordinator service, AdminRequest request, OperatorAction action) {
+    private void operate(
+            GlobalTransactionCoordinator service, AdminRequest request, OperatorAction action) {
         request.readBody(
                 MAX_BODY_BYTES,
                 body -> {
@@ -205,7 +228,8 @@ final class TransactionCalls {
                             action == OperatorAction.RETRY
                                     ? body.string("reason", "")
                                     : body.requiredString("reason");
-                    String branch = action == OperatorAction.SKIP ? body.requiredString("branch") : "";
+                    String branch =
+                            action == OperatorAction.SKIP ? body.requiredString("branch") : "";
                     body.rejectUnknownFields();
                     if (reason.length() > MAX_REASON_LENGTH) {
                         throw new BadRequestException(
@@ -243,7 +267,8 @@ final class TransactionCalls {
                             "refused",
                             why,
                             "");
-            case TransactionOutcome.Unknown(String why) -> request.respondError(503, "unknown", why, "");
+            case TransactionOutcome.Unknown(String why) ->
+                    request.respondError(503, "unknown", why, "");
         }
     }
 }

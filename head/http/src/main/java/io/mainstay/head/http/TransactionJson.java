@@ -1,11 +1,11 @@
 package io.mainstay.head.http;
 
-import io.mainstay.transactions.api.TransactionBranch;
-import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.BranchLeg;
-import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.BranchOperation;
+import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionKind;
+import io.mainstay.transactions.api.TransactionMode;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -30,7 +30,8 @@ final class TransactionJson {
         fields.put("parked", transaction.isParked());
         fields.put("stopped", transaction.isStopped());
         fields.put("skipped", transaction.hasSkippedCalls());
-        fields.put("problem", transaction.hasEnded() ? transaction.reason() : transaction.problem());
+        fields.put(
+                "problem", transaction.hasEnded() ? transaction.reason() : transaction.problem());
         return fields;
     }
 
@@ -44,7 +45,9 @@ final class TransactionJson {
             fields.put("dueMs", transaction.dueMs());
         }
         List<Map<String, Object>> calls = new ArrayList<>();
-        boolean usesCheckBack = transaction.mode() == TransactionMode.MESSAGE || transaction.mode() == TransactionMode.WORKFLOW;
+        boolean usesCheckBack =
+                transaction.mode() == TransactionMode.MESSAGE
+                        || transaction.mode() == TransactionMode.WORKFLOW;
         if (usesCheckBack && !transaction.check().target().isEmpty()) {
             calls.add(callJson("00", BranchOperation.CHECK, transaction.check()));
         }

@@ -124,7 +124,10 @@ final class UserCalls {
                 namespaces,
                 password,
                 UserChangeResponses.responder(
-                        request, "new user " + name + " = " + role + namespaceSuffix(namespaces), 201, fields));
+                        request,
+                        "new user " + name + " = " + role + namespaceSuffix(namespaces),
+                        201,
+                        fields));
     }
 
     /// Formats the namespaces for the audit log.
@@ -177,11 +180,14 @@ final class UserCalls {
                     name, namespaces, responder(request, name, "user " + name + scope));
         } else {
             throw new BadRequestException(
-                    "role", "role is required to change namespaces and password together", roleNames());
+                    "role",
+                    "role is required to change namespaces and password together",
+                    roleNames());
         }
     }
 
-    private static Consumer<AccessOutcome> responder(AdminRequest request, String name, String description) {
+    private static Consumer<AccessOutcome> responder(
+            AdminRequest request, String name, String description) {
         return UserChangeResponses.responder(request, description, 200, Map.of("name", name));
     }
 
@@ -194,7 +200,8 @@ final class UserCalls {
                 return role;
             }
         }
-        throw new BadRequestException("role", "role has an invalid value: '" + value + "'", roleNames());
+        throw new BadRequestException(
+                "role", "role has an invalid value: '" + value + "'", roleNames());
     }
 
     private static String roleNames() {
@@ -207,7 +214,8 @@ final class UserCalls {
             request.respondError(
                     409,
                     "LAST_USER",
-                    name + " is the last user and cannot be deleted, because other machines can reach this node",
+                    name
+                            + " is the last user and cannot be deleted, because other machines can reach this node",
                     "deleting the last user on a node bound to loopback");
             return;
         }

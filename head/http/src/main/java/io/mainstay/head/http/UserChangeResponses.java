@@ -12,7 +12,8 @@ final class UserChangeResponses {
     private UserChangeResponses() {}
 
     static void respondExists(AdminRequest request, String message) {
-        request.respondError(412, "exists", message, "the same request without If-None-Match, which updates it");
+        request.respondError(
+                412, "exists", message, "the same request without If-None-Match, which updates it");
     }
 
     /// Returns a callback that writes the outcome to the audit log and, on success, responds with
@@ -28,7 +29,10 @@ final class UserChangeResponses {
     }
 
     private static void respond(
-            AdminRequest request, AccessOutcome outcome, int status, Map<String, Object> extraFields) {
+            AdminRequest request,
+            AccessOutcome outcome,
+            int status,
+            Map<String, Object> extraFields) {
         switch (outcome) {
             case AccessOutcome.Done(long revision) -> {
                 Map<String, Object> fields = new LinkedHashMap<>(extraFields);
@@ -49,7 +53,8 @@ final class UserChangeResponses {
                             rejected.message(),
                             "");
             case AccessOutcome.Unknown unknown ->
-                    request.respondError(503, "UNKNOWN", unknown.message(), "a retry of the same request");
+                    request.respondError(
+                            503, "UNKNOWN", unknown.message(), "a retry of the same request");
         }
     }
 }

@@ -1,11 +1,11 @@
 package io.mainstay.head.http;
 
-import io.mainstay.coordination.api.ZnodeChange;
-import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.CreateMode;
 import io.mainstay.coordination.api.WriteOutcome;
+import io.mainstay.coordination.api.ZnodeChange;
+import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.coordination.tree.Acl;
 import io.mainstay.coordination.tree.AclIdentity;
 import io.mainstay.coordination.tree.TreeCursor;
@@ -55,7 +55,8 @@ final class ZnodeCalls {
     private static String parsePath(AdminRequest request) throws BadRequestException {
         String path = request.query("path", ZnodePath.ROOT);
         if (!ZnodePath.isValid(path)) {
-            throw new BadRequestException("path", "path has an invalid value: '" + path + "'", "/name/name");
+            throw new BadRequestException(
+                    "path", "path has an invalid value: '" + path + "'", "/name/name");
         }
         return path;
     }
@@ -202,11 +203,13 @@ final class ZnodeCalls {
         return all;
     }
 
-    private static void createMissingParents(Coordination coordination, String path, List<ZnodeChange> changes) {
+    private static void createMissingParents(
+            Coordination coordination, String path, List<ZnodeChange> changes) {
         for (int end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) {
             String parent = path.substring(0, end);
             if (coordination.tree().find(parent) == null) {
-                changes.add(new ZnodeChange.Create(parent, null, OPEN_ACL, CreateMode.PERSISTENT, 0));
+                changes.add(
+                        new ZnodeChange.Create(parent, null, OPEN_ACL, CreateMode.PERSISTENT, 0));
             }
         }
     }
@@ -243,7 +246,10 @@ final class ZnodeCalls {
     }
 
     private static void write(
-            AdminRequest request, Coordination coordination, String path, List<ZnodeChange> changes) {
+            AdminRequest request,
+            Coordination coordination,
+            String path,
+            List<ZnodeChange> changes) {
         coordination.write(
                 0,
                 0,
@@ -277,13 +283,22 @@ final class ZnodeCalls {
         }
         switch (error) {
             case NO_NODE -> respondNoNode(request, path);
-            case NODE_EXISTS -> request.respondError(409, error.name(), path + " already exists", "");
+            case NODE_EXISTS ->
+                    request.respondError(409, error.name(), path + " already exists", "");
             case BAD_VERSION ->
-                    request.respondError(409, error.name(), path + " was changed concurrently: its version does not match", "");
-            case NOT_EMPTY -> request.respondError(409, error.name(), path + " has children", "all=true");
+                    request.respondError(
+                            409,
+                            error.name(),
+                            path + " was changed concurrently: its version does not match",
+                            "");
+            case NOT_EMPTY ->
+                    request.respondError(409, error.name(), path + " has children", "all=true");
             case NO_CHILDREN_FOR_EPHEMERALS ->
                     request.respondError(
-                            409, error.name(), "the parent is an ephemeral znode, which cannot have children", "");
+                            409,
+                            error.name(),
+                            "the parent is an ephemeral znode, which cannot have children",
+                            "");
             case QUOTA_EXCEEDED ->
                     request.respondError(409, error.name(), "the change would exceed a quota", "");
             case TREE_FULL ->
@@ -293,10 +308,23 @@ final class ZnodeCalls {
                             "the znodes would exceed coordination.max-tree-bytes",
                             "");
             case BAD_ARGUMENTS, INVALID_ACL, NO_AUTH, ROLLED_BACK ->
-                    request.respondError(400, error.name(), path + " cannot be changed: invalid arguments or ACL", "");
+                    request.respondError(
+                            400,
+                            error.name(),
+                            path + " cannot be changed: invalid arguments or ACL",
+                            "");
             case SESSION_EXPIRED, SESSION_MOVED, UNAVAILABLE ->
-                    request.respondError(503, error.name(), "the node is temporarily unavailable for writes", "");
-            case UNKNOWN -> request.respondError(503, error.name(), "the outcome is unknown: the change may have been applied", "");
+                    request.respondError(
+                            503,
+                            error.name(),
+                            "the node is temporarily unavailable for writes",
+                            "");
+            case UNKNOWN ->
+                    request.respondError(
+                            503,
+                            error.name(),
+                            "the outcome is unknown: the change may have been applied",
+                            "");
         }
     }
 

@@ -30,8 +30,13 @@ final class ZnodeTransferCalls {
 
     List<AdminRoute> routes(CoordinationRouteFactory factory) {
         return List.of(
-                factory.route(HttpMethod.POST, "znodes/import", AdminPermission.CHANGE, this::importBatch),
-                factory.route(HttpMethod.POST, "znodes/export", AdminPermission.READ, this::export));
+                factory.route(
+                        HttpMethod.POST,
+                        "znodes/import",
+                        AdminPermission.CHANGE,
+                        this::importBatch),
+                factory.route(
+                        HttpMethod.POST, "znodes/export", AdminPermission.READ, this::export));
     }
 
     private void importBatch(AdminRequest request, Coordination coordination) {
@@ -56,7 +61,8 @@ final class ZnodeTransferCalls {
         long ttlMs = znode.longValue("ttlMs", 0, Znode.MAX_TTL_MS);
         boolean container = znode.booleanValue("container", false);
         if (container && ttlMs > 0) {
-            throw new BadRequestException("ttlMs", "a container znode cannot have ttlMs", "either container or ttlMs");
+            throw new BadRequestException(
+                    "ttlMs", "a container znode cannot have ttlMs", "either container or ttlMs");
         }
         ImportedZnode imported =
                 new ImportedZnode(
@@ -113,7 +119,9 @@ final class ZnodeTransferCalls {
                             after.equals(path) || after.startsWith(ZnodePath.child(path, ""));
                     if (!after.isEmpty() && !(within && ZnodePath.isValid(after))) {
                         throw new BadRequestException(
-                                "after", "after has an invalid value: '" + after + "'", "the value of 'path', or a path below it");
+                                "after",
+                                "after has an invalid value: '" + after + "'",
+                                "the value of 'path', or a path below it");
                     }
                     Consumer<Runnable> onLoop = request.onLoop(Runnable::run);
                     coordination.sync(
@@ -122,7 +130,11 @@ final class ZnodeTransferCalls {
                                             () ->
                                                     request.respond(
                                                             200, page(coordination, path, after))),
-                            reason -> onLoop.accept(() -> request.respondError(503, "UNAVAILABLE", reason, "")));
+                            reason ->
+                                    onLoop.accept(
+                                            () ->
+                                                    request.respondError(
+                                                            503, "UNAVAILABLE", reason, "")));
                 });
     }
 

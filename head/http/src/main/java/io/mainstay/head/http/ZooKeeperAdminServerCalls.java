@@ -23,7 +23,11 @@ final class ZooKeeperAdminServerCalls {
     List<AdminRoute> routes() {
         return List.of(
                 new AdminRoute(HttpMethod.GET, "/commands", AdminPermission.READ, this::list),
-                new AdminRoute(HttpMethod.GET, "/commands/{command}", AdminPermission.READ, this::execute));
+                new AdminRoute(
+                        HttpMethod.GET,
+                        "/commands/{command}",
+                        AdminPermission.READ,
+                        this::execute));
     }
 
     private void list(AdminRequest request) {

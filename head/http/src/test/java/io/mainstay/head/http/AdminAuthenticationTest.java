@@ -116,8 +116,7 @@ class AdminAuthenticationTest {
     }
 
     @Test
-    void nonLoopbackNodeAcceptsAnyHostButRequiresCredentials(@TempDir Path other)
-            throws Exception {
+    void nonLoopbackNodeAcceptsAnyHostButRequiresCredentials(@TempDir Path other) throws Exception {
         try (AdminFixture open = new AdminFixture(other, false)) {
             assertThat(open.raw("GET /api/v1/overview HTTP/1.1\r\nHost: mainstay.example\r\n\r\n"))
                     .contains(" 401 ");

@@ -110,7 +110,8 @@ final class AdminFixture implements AutoCloseable {
         registry =
                 RegistryService.open(
                         platform,
-                        new RegistryGroups(opened::get, () -> SlotMap.evenOver(GroupKind.SERVICES, 1)),
+                        new RegistryGroups(
+                                opened::get, () -> SlotMap.evenOver(GroupKind.SERVICES, 1)),
                         RegistryConfig.DEFAULT,
                         InstanceProbe.NONE);
         AccessMachine users = new AccessMachine();

@@ -61,8 +61,8 @@ class AdminRolePermissionsTest {
         "PUT, /users/root/tokens/t, 403, 403, 403",
         "DELETE, /users/root/tokens/t, 403, 403, 403"
     })
-    void eachRoleHasItsPermissions(String method, String path, int service, int viewer, int operator)
-            throws Exception {
+    void eachRoleHasItsPermissions(
+            String method, String path, int service, int viewer, int operator) throws Exception {
         assertThat(api.send(method, path, "").status()).isEqualTo(401);
         assertThat(api.send(method, path, "", AdminFixture.as("service")).status())
                 .isEqualTo(service);

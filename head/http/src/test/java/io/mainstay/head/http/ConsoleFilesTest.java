@@ -3,8 +3,8 @@ package io.mainstay.head.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.head.web.HttpResponses;
 import io.mainstay.head.web.HttpEventLoops;
+import io.mainstay.head.web.HttpResponses;
 import io.mainstay.head.web.WebServer;
 import io.mainstay.head.web.WebServerConfig;
 import io.vertx.core.Vertx;

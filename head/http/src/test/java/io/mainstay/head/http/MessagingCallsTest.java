@@ -346,7 +346,8 @@ class MessagingCallsTest {
         page = call("GET", "queues?page=1&pageSize=1&sort=ready&reverse=true", "").json();
         assertThat(page.path("items").path(0).path("name").stringValue()).isEqualTo("a2");
         assertThat(page.path("items").path(0).path("publishRate").isNumber()).isTrue();
-        assertThat(call("GET", "queues?sort=size", "").message()).isEqualTo("sort has an invalid value: 'size'");
+        assertThat(call("GET", "queues?sort=size", "").message())
+                .isEqualTo("sort has an invalid value: 'size'");
         assertThat(call("GET", "queues", "").json().propertyNames()).containsExactly("items");
     }
 

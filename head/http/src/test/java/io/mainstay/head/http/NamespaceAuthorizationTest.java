@@ -93,7 +93,8 @@ class NamespaceAuthorizationTest {
                 var response = api.send(parts[0], parts[1] + outside, BODY, AdminFixture.as("ann"));
                 assertThat(response.status()).as(call + outside).isEqualTo(403);
                 assertThat(response.code()).isEqualTo("namespace");
-                assertThat(response.message()).startsWith("user 'ann' is not authorized for namespace");
+                assertThat(response.message())
+                        .startsWith("user 'ann' is not authorized for namespace");
                 assertThat(response.text("allowed")).isEqualTo("namespace=team-a, team-b");
             }
             if (!call.endsWith("/events")) {

@@ -103,6 +103,7 @@ class ProxiedConsoleTest {
     @ValueSource(
             strings = {"mainstay.example", "ftp://a", "https://", "https://a:b@c", "https://a/?x"})
     void invalidPublicUrlIsRejected(String text) {
-        assertThatThrownBy(() -> PublicUrl.parse(text)).hasMessageContaining("URL such as https://");
+        assertThatThrownBy(() -> PublicUrl.parse(text))
+                .hasMessageContaining("URL such as https://");
     }
 }

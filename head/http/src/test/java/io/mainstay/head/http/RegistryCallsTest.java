@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 import io.mainstay.head.http.AdminFixture.Response;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.RenewOutcome;
-import io.mainstay.registry.push.ServiceDelta;
 import io.mainstay.registry.push.InstanceSelector;
 import io.mainstay.registry.push.PushSubscriber;
+import io.mainstay.registry.push.ServiceDelta;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -238,7 +238,8 @@ class RegistryCallsTest {
 
     @Test
     void subscribersAreListedWithSelectorsAndLag() throws Exception {
-        subscribe("ORDERS", InstanceSelector.of(List.of("a"), Map.of("version", "2")), "slow", false);
+        subscribe(
+                "ORDERS", InstanceSelector.of(List.of("a"), Map.of("version", "2")), "slow", false);
         subscribe("ORDERS", InstanceSelector.ALL, "quick", true);
         subscribe("PAYMENT", InstanceSelector.ALL, "other", true);
         await().atMost(Duration.ofSeconds(60))
@@ -274,7 +275,8 @@ class RegistryCallsTest {
         }
     }
 
-    private void subscribe(String service, InstanceSelector selector, String client, boolean ready) {
+    private void subscribe(
+            String service, InstanceSelector selector, String client, boolean ready) {
         api.registry
                 .pushEngine()
                 .subscribe(

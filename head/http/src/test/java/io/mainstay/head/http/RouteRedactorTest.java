@@ -18,7 +18,9 @@ class RouteRedactorTest {
         RouteRedactor veil = RouteRedactor.of(new ClientPrincipal("ann", Role.VIEWER));
         assertThat(veil.redactFilter(Clause.of("SetRequestHeader=X-Key, s3cret")))
                 .isEqualTo("SetRequestHeader=X-Key,***");
-        assertThat(veil.redactFilter(Clause.of("AddRequestHeadersIfNotPresent=X-Key:s3cret,X-B:s3cret")))
+        assertThat(
+                        veil.redactFilter(
+                                Clause.of("AddRequestHeadersIfNotPresent=X-Key:s3cret,X-B:s3cret")))
                 .isEqualTo("AddRequestHeadersIfNotPresent=***,***");
         LinkedHashMap<String, String> named = new LinkedHashMap<>();
         named.put("value", "s3cret");
@@ -26,7 +28,9 @@ class RouteRedactorTest {
         assertThat(veil.redactFilter(new Clause("AddRequestHeader", named)))
                 .isEqualTo("AddRequestHeader=value: ***, name: X-Key");
         assertThat(veil.redactFilter(Clause.of("StripPrefix=1"))).isEqualTo("StripPrefix=1");
-        assertThat(veil.redactChanges(List.of("+ X-Key: s3cret", "+ GET /orders?key=s3cret", "- GET /a")))
+        assertThat(
+                        veil.redactChanges(
+                                List.of("+ X-Key: s3cret", "+ GET /orders?key=s3cret", "- GET /a")))
                 .containsExactly("+ X-Key: ***", "+ GET /orders?***", "- GET /a");
     }
 

@@ -96,7 +96,9 @@ class UserCallsTest {
         // The password is unchanged.
         assertThat(api.get("/overview", AdminFixture.as("viewer")).status()).isEqualTo(200);
 
-        assertThat(api.put("/users/viewer", "{\"role\":\"VIEWER\"}", with(root, CREATE_ONLY)).status())
+        assertThat(
+                        api.put("/users/viewer", "{\"role\":\"VIEWER\"}", with(root, CREATE_ONLY))
+                                .status())
                 .isEqualTo(412);
         assertThat(api.get("/users/viewer", root).text("role")).isEqualTo("OPERATOR");
 

@@ -2,8 +2,8 @@ package io.mainstay.head.kafka;
 
 import static java.util.stream.Collectors.joining;
 
-import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.AclStore;
+import io.mainstay.topics.api.KafkaAcl;
 
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
@@ -40,7 +40,8 @@ record AclCalls(AclStore acls) {
     private static final Logger AUDIT = LoggerFactory.getLogger("audit");
     private static final int MAX_CHARACTERS = 1_024;
     private static final int MAX_AUDITED_ACLS = 10;
-    private static final Set<Byte> RESOURCES = Set.of(KafkaAcl.TOPIC, KafkaAcl.GROUP, KafkaAcl.TRANSACTIONAL_ID);
+    private static final Set<Byte> RESOURCES =
+            Set.of(KafkaAcl.TOPIC, KafkaAcl.GROUP, KafkaAcl.TRANSACTIONAL_ID);
 
     void create(KafkaCall call) {
         CreateAclsResponseData response = new CreateAclsResponseData();
@@ -83,8 +84,13 @@ record AclCalls(AclStore acls) {
     }
 
     /// Writes the audit log line. Replaces control characters, so that a name cannot forge a line.
-    private static void audit(KafkaCall call, String action, Collection<KafkaAcl> acls, String problem) {
-        String names = acls.stream().limit(MAX_AUDITED_ACLS).map(KafkaAcl::toString).collect(joining(", "));
+    private static void audit(
+            KafkaCall call, String action, Collection<KafkaAcl> acls, String problem) {
+        String names =
+                acls.stream()
+                        .limit(MAX_AUDITED_ACLS)
+                        .map(KafkaAcl::toString)
+                        .collect(joining(", "));
         AUDIT.info(
                 "{} {} ACLs ({}) by {}: {}",
                 action,

@@ -1,7 +1,7 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.GroupSetting;
+import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
 
@@ -123,7 +123,8 @@ final class AclRequirements {
                                     each ->
                                             requireTopic(
                                                     KafkaAcl.READ,
-                                                    topicName(topics, each.topic(), each.topicId())));
+                                                    topicName(
+                                                            topics, each.topic(), each.topicId())));
             case ListOffsetsRequestData list ->
                     list.topics().forEach(each -> requireTopic(KafkaAcl.DESCRIBE, each.name()));
             case OffsetForLeaderEpochRequestData epochs ->
@@ -145,7 +146,8 @@ final class AclRequirements {
             }
             case ElectLeadersRequestData elect -> {
                 if (elect.topicPartitions() != null) {
-                    elect.topicPartitions().forEach(each -> requireTopic(KafkaAcl.ALTER, each.topic()));
+                    elect.topicPartitions()
+                            .forEach(each -> requireTopic(KafkaAcl.ALTER, each.topic()));
                 }
             }
             case AlterPartitionReassignmentsRequestData move ->
@@ -245,14 +247,19 @@ final class AclRequirements {
             case ConsumerGroupHeartbeatRequestData heartbeat -> {
                 requireGroup(KafkaAcl.READ, heartbeat.groupId());
                 if (heartbeat.subscribedTopicNames() != null) {
-                    heartbeat.subscribedTopicNames().forEach(each -> requireTopic(KafkaAcl.DESCRIBE, each));
+                    heartbeat
+                            .subscribedTopicNames()
+                            .forEach(each -> requireTopic(KafkaAcl.DESCRIBE, each));
                 }
             }
             case OffsetCommitRequestData commit -> {
                 requireGroup(KafkaAcl.READ, commit.groupId());
                 commit.topics()
                         .forEach(
-                                each -> requireTopic(KafkaAcl.READ, topicName(topics, each.name(), each.topicId())));
+                                each ->
+                                        requireTopic(
+                                                KafkaAcl.READ,
+                                                topicName(topics, each.name(), each.topicId())));
             }
             case OffsetFetchRequestData fetch -> {
                 if (fetch.groups().isEmpty()) {
@@ -284,22 +291,35 @@ final class AclRequirements {
             case ShareGroupHeartbeatRequestData heartbeat -> {
                 requireGroup(KafkaAcl.READ, heartbeat.groupId());
                 if (heartbeat.subscribedTopicNames() != null) {
-                    heartbeat.subscribedTopicNames().forEach(each -> requireTopic(KafkaAcl.DESCRIBE, each));
+                    heartbeat
+                            .subscribedTopicNames()
+                            .forEach(each -> requireTopic(KafkaAcl.DESCRIBE, each));
                 }
             }
             case ShareFetchRequestData fetch -> {
                 requireGroup(KafkaAcl.READ, fetch.groupId());
-                fetch.topics().forEach(each -> requireTopic(KafkaAcl.READ, topicName(topics, null, each.topicId())));
+                fetch.topics()
+                        .forEach(
+                                each ->
+                                        requireTopic(
+                                                KafkaAcl.READ,
+                                                topicName(topics, null, each.topicId())));
             }
             case ShareAcknowledgeRequestData acknowledge -> {
                 requireGroup(KafkaAcl.READ, acknowledge.groupId());
-                acknowledge.topics()
-                        .forEach(each -> requireTopic(KafkaAcl.READ, topicName(topics, null, each.topicId())));
+                acknowledge
+                        .topics()
+                        .forEach(
+                                each ->
+                                        requireTopic(
+                                                KafkaAcl.READ,
+                                                topicName(topics, null, each.topicId())));
             }
             case ShareGroupDescribeRequestData describe ->
                     describe.groupIds().forEach(each -> requireGroup(KafkaAcl.DESCRIBE, each));
             case DescribeShareGroupOffsetsRequestData describe ->
-                    describe.groups().forEach(each -> requireGroup(KafkaAcl.DESCRIBE, each.groupId()));
+                    describe.groups()
+                            .forEach(each -> requireGroup(KafkaAcl.DESCRIBE, each.groupId()));
             case AlterShareGroupOffsetsRequestData alter -> {
                 requireGroup(KafkaAcl.READ, alter.groupId());
                 alter.topics().forEach(each -> requireTopic(KafkaAcl.READ, each.topicName()));
@@ -327,7 +347,8 @@ final class AclRequirements {
                 }
                 find.coordinatorKeys().forEach(each -> require(KafkaAcl.DESCRIBE, type, each));
             }
-            case InitProducerIdRequestData begin -> requireTransactionalId(KafkaAcl.WRITE, begin.transactionalId());
+            case InitProducerIdRequestData begin ->
+                    requireTransactionalId(KafkaAcl.WRITE, begin.transactionalId());
             case AddPartitionsToTxnRequestData add -> {
                 requireTransactionalId(KafkaAcl.WRITE, add.v3AndBelowTransactionalId());
                 add.v3AndBelowTopics().forEach(each -> requireTopic(KafkaAcl.WRITE, each.name()));
@@ -341,9 +362,11 @@ final class AclRequirements {
                 requireGroup(KafkaAcl.READ, commit.groupId());
                 commit.topics().forEach(each -> requireTopic(KafkaAcl.READ, each.name()));
             }
-            case EndTxnRequestData end -> requireTransactionalId(KafkaAcl.WRITE, end.transactionalId());
+            case EndTxnRequestData end ->
+                    requireTransactionalId(KafkaAcl.WRITE, end.transactionalId());
             case DescribeTransactionsRequestData describe ->
-                    describe.transactionalIds().forEach(each -> requireTransactionalId(KafkaAcl.DESCRIBE, each));
+                    describe.transactionalIds()
+                            .forEach(each -> requireTransactionalId(KafkaAcl.DESCRIBE, each));
             case DescribeProducersRequestData describe ->
                     describe.topics().forEach(each -> requireTopic(KafkaAcl.READ, each.name()));
             case WriteTxnMarkersRequestData end ->
@@ -352,7 +375,10 @@ final class AclRequirements {
                                     marker ->
                                             marker.topics()
                                                     .forEach(
-                                                            each -> requireTopic(KafkaAcl.ALTER, each.name())));
+                                                            each ->
+                                                                    requireTopic(
+                                                                            KafkaAcl.ALTER,
+                                                                            each.name())));
             case ListTransactionsRequestData _ -> {}
             default -> {
                 return false;

@@ -1,10 +1,10 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.access.api.Role;
-import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.AuthCredentials;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.base.AuthResult;
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.ClientPrincipal;
 
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 

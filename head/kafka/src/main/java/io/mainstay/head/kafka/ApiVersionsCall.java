@@ -18,7 +18,8 @@ import java.util.Set;
 
 /// Handles ApiVersions, every client's first request, by listing the supported API keys and
 /// versions.
-record ApiVersionsCall(KafkaRequestDispatcher dispatcher, ProducerTransactions transactions, int node) {
+record ApiVersionsCall(
+        KafkaRequestDispatcher dispatcher, ProducerTransactions transactions, int node) {
 
     /// Kafka's feature flags, each with the level that a node implements.
     private static final Map<String, Integer> FEATURES =

@@ -39,6 +39,8 @@ record BrokerAddresses(KafkaConfig config, TopicStore logs) {
         if (advertised == null) {
             return new AdvertisedAddress(caller.host(), caller.port());
         }
-        return advertised.port() == 0 ? new AdvertisedAddress(advertised.host(), caller.port()) : advertised;
+        return advertised.port() == 0
+                ? new AdvertisedAddress(advertised.host(), caller.port())
+                : advertised;
     }
 }

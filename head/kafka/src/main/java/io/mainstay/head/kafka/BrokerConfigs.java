@@ -1,8 +1,8 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.topics.api.TopicSetting;
+import io.mainstay.topics.api.TopicStore;
 
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -112,7 +112,11 @@ record BrokerConfigs(KafkaConfig config, TopicStore logs, BrokerAddresses broker
         List<Entry> all = new ArrayList<>(FIXED);
         TOPIC_DEFAULTS.forEach(
                 one -> all.add(new Entry(one.key(), one.type(), one.setting().defaultValue())));
-        all.add(new Entry("auto.create.topics.enable", ConfigType.BOOLEAN, config.autoCreateTopics()));
+        all.add(
+                new Entry(
+                        "auto.create.topics.enable",
+                        ConfigType.BOOLEAN,
+                        config.autoCreateTopics()));
         all.add(new Entry("broker.id", ConfigType.INT, logs.nodeId()));
         all.add(new Entry("node.id", ConfigType.INT, logs.nodeId()));
         all.add(new Entry("default.replication.factor", ConfigType.INT, replicas));
@@ -126,7 +130,9 @@ record BrokerConfigs(KafkaConfig config, TopicStore logs, BrokerAddresses broker
                         ConfigType.INT,
                         config.transactionMaxTimeoutMs()));
         all.add(new Entry("num.partitions", ConfigType.INT, config.defaultPartitions()));
-        all.add(new Entry("replica.lag.time.max.ms", ConfigType.LONG, ReplicationStatus.MAX_LAG_MS));
+        all.add(
+                new Entry(
+                        "replica.lag.time.max.ms", ConfigType.LONG, ReplicationStatus.MAX_LAG_MS));
         all.add(new Entry("socket.request.max.bytes", ConfigType.INT, config.maxRequestBytes()));
         AdvertisedAddress address = brokers.addressOf(logs.nodeId(), call);
         if (address != null) {

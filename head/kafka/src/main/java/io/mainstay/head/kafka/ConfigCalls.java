@@ -1,10 +1,10 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.topics.api.GroupSetting;
-import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicChangeOutcome;
 import io.mainstay.topics.api.TopicSetting;
+import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 
 import org.apache.kafka.common.config.ConfigResource;
@@ -221,7 +221,8 @@ record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
                 .thenApply(
                         outcome ->
                                 switch (outcome) {
-                                    case TopicChangeOutcome.Done _ -> new AlterResult(Errors.NONE, null);
+                                    case TopicChangeOutcome.Done _ ->
+                                            new AlterResult(Errors.NONE, null);
                                     case TopicChangeOutcome.Rejected(var reason, String message) ->
                                             new AlterResult(TopicCalls.error(reason), message);
                                     case TopicChangeOutcome.Unknown(String message) ->
@@ -270,7 +271,8 @@ record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
 
     /// Validates the operations on one resource, but not their values. Returns `null` if they are
     /// valid.
-    private static @Nullable AlterResult validateOperations(Collection<AlterableConfig> operations) {
+    private static @Nullable AlterResult validateOperations(
+            Collection<AlterableConfig> operations) {
         Set<String> keys = new HashSet<>();
         for (AlterableConfig one : operations) {
             byte operation = one.configOperation();
@@ -278,7 +280,8 @@ record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
                 return new AlterResult(Errors.INVALID_REQUEST, "Duplicate setting: " + one.name());
             }
             if (operation < SET || operation > SUBTRACT) {
-                return new AlterResult(Errors.INVALID_REQUEST, "Unknown operation on " + one.name());
+                return new AlterResult(
+                        Errors.INVALID_REQUEST, "Unknown operation on " + one.name());
             }
             if (operation != DELETE && one.value() == null) {
                 return new AlterResult(Errors.INVALID_REQUEST, "Null value for " + one.name());
@@ -295,7 +298,8 @@ record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
     }
 
     /// Returns the value after an operation, or `null` for the default.
-    private static @Nullable String applyOperation(@Nullable TopicView topic, AlterableConfig config) {
+    private static @Nullable String applyOperation(
+            @Nullable TopicView topic, AlterableConfig config) {
         TopicSetting setting = TopicSetting.of(config.name());
         String value = config.value();
         byte operation = config.configOperation();

@@ -2,7 +2,6 @@ package io.mainstay.head.kafka;
 
 import io.mainstay.head.kafka.FetchSession.CachedPartition;
 import io.mainstay.topics.api.PartitionOffsets;
-import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.ReadOutcome;
 import io.mainstay.topics.api.ReadOutcome.AbortedTransaction;
 import io.mainstay.topics.api.ReadOutcome.Corrupt;
@@ -11,6 +10,7 @@ import io.mainstay.topics.api.ReadOutcome.NoPartition;
 import io.mainstay.topics.api.ReadOutcome.NotLeader;
 import io.mainstay.topics.api.ReadOutcome.OutOfRange;
 import io.mainstay.topics.api.StoredRecords;
+import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 
 import org.apache.kafka.common.Uuid;
@@ -79,7 +79,8 @@ final class FetchOperation {
         }
     }
 
-    FetchOperation(FetchCall calls, KafkaCall call, FetchRequestData request, FetchSession session) {
+    FetchOperation(
+            FetchCall calls, KafkaCall call, FetchRequestData request, FetchSession session) {
         this.calls = calls;
         this.call = call;
         this.request = request;
@@ -104,7 +105,11 @@ final class FetchOperation {
         bytes = 0;
         maxBytes = calls.responseMemory().reserve(request.maxBytes());
         due =
-                session.duePartitions(calls.logs(), calls.topics(), call.version(), calls.clock().nanoTime())
+                session.duePartitions(
+                                calls.logs(),
+                                calls.topics(),
+                                call.version(),
+                                calls.clock().nanoTime())
                         .iterator();
         readNext();
     }
@@ -116,7 +121,8 @@ final class FetchOperation {
             PendingRead read = new PendingRead();
             read(partition, read);
             ReadOutcome outcome =
-                    read.outcomeOrRegister(() -> call.loop().execute(() -> onAsyncRead(partition, read)));
+                    read.outcomeOrRegister(
+                            () -> call.loop().execute(() -> onAsyncRead(partition, read)));
             if (outcome == null) {
                 return;
             }
@@ -162,7 +168,12 @@ final class FetchOperation {
     }
 
     private @Nullable TopicView topic(CachedPartition partition) {
-        return calls.topics().find(call.version(), FIRST_VERSION_WITH_IDS, partition.topic(), partition.topicId());
+        return calls.topics()
+                .find(
+                        call.version(),
+                        FIRST_VERSION_WITH_IDS,
+                        partition.topic(),
+                        partition.topicId());
     }
 
     private void read(CachedPartition partition, PendingRead to) {
@@ -213,7 +224,8 @@ final class FetchOperation {
                     validPosition = position;
                     describe(data, position);
                     data.setRecords(new KafkaResponseEncoder.RecordsRef(records));
-                    data.setAbortedTransactions(isReadCommitted() ? toAbortedTransactions(aborted) : null);
+                    data.setAbortedTransactions(
+                            isReadCommitted() ? toAbortedTransactions(aborted) : null);
                     bytes += records.bytes();
                 } else {
                     fail(data, error);
@@ -229,7 +241,8 @@ final class FetchOperation {
                     fail(
                             data,
                             topic(partition) == null
-                                    ? TopicResolver.notFoundError(call.version(), FIRST_VERSION_WITH_IDS)
+                                    ? TopicResolver.notFoundError(
+                                            call.version(), FIRST_VERSION_WITH_IDS)
                                     : Errors.UNKNOWN_TOPIC_OR_PARTITION);
             case NotLeader _ -> fail(data, Errors.NOT_LEADER_OR_FOLLOWER);
             case Corrupt _ -> fail(data, Errors.KAFKA_STORAGE_ERROR);
@@ -243,7 +256,8 @@ final class FetchOperation {
 
     /// In a fetch, any negative epoch means that the client has none.
     private static Errors epochError(FetchPartition requested, PartitionOffsets position) {
-        return TopicResolver.epochError(Math.max(-1, requested.currentLeaderEpoch()), position.leaderEpoch());
+        return TopicResolver.epochError(
+                Math.max(-1, requested.currentLeaderEpoch()), position.leaderEpoch());
     }
 
     private static void describe(PartitionData data, PartitionOffsets position) {
@@ -320,7 +334,8 @@ final class FetchOperation {
     private record TopicName(String name, Uuid id) {
 
         FetchableTopicResponse addTo(FetchResponseData response) {
-            FetchableTopicResponse topicResponse = new FetchableTopicResponse().setTopic(name).setTopicId(id);
+            FetchableTopicResponse topicResponse =
+                    new FetchableTopicResponse().setTopic(name).setTopicId(id);
             response.responses().add(topicResponse);
             return topicResponse;
         }

@@ -132,7 +132,8 @@ final class FetchSession implements AutoCloseable {
         for (FetchTopic topic : data.topics()) {
             for (FetchPartition partition : topic.partitions()) {
                 Key key = new Key(topic.topicId(), topic.topic(), partition.partition());
-                CachedPartition cached = partitions.computeIfAbsent(key, its -> new CachedPartition(its, partition));
+                CachedPartition cached =
+                        partitions.computeIfAbsent(key, its -> new CachedPartition(its, partition));
                 cached.request = partition;
                 due.add(cached);
                 if (cached.watch == null) {
@@ -170,7 +171,8 @@ final class FetchSession implements AutoCloseable {
     ///
     /// @param version the request's API version
     /// @param nowNanos monotonic time
-    List<CachedPartition> duePartitions(TopicStore logs, TopicResolver topics, short version, long nowNanos) {
+    List<CachedPartition> duePartitions(
+            TopicStore logs, TopicResolver topics, short version, long nowNanos) {
         if (nowNanos - lastFullScanNanos >= FULL_SCAN_INTERVAL_NANOS) {
             lastFullScanNanos = nowNanos;
             due.addAll(partitions.values());
@@ -188,8 +190,14 @@ final class FetchSession implements AutoCloseable {
         return List.copyOf(due);
     }
 
-    private void watch(CachedPartition cached, TopicStore logs, TopicResolver topics, short version) {
-        TopicView topic = topics.find(version, FetchOperation.FIRST_VERSION_WITH_IDS, cached.topic(), cached.topicId());
+    private void watch(
+            CachedPartition cached, TopicStore logs, TopicResolver topics, short version) {
+        TopicView topic =
+                topics.find(
+                        version,
+                        FetchOperation.FIRST_VERSION_WITH_IDS,
+                        cached.topic(),
+                        cached.topicId());
         long partition = topic == null ? -1 : topic.partitionId(cached.request.partition());
         if (cached.watch == null || cached.watchedPartition != partition) {
             cached.unwatch();

@@ -23,7 +23,8 @@ final class GroupAuthorizedOperations {
         return (call, permissions) ->
                 handler.accept(
                         isRequested(call.request().data())
-                                ? KafkaAclAuthorizer.withResponseFilter(call, response -> add(response, permissions))
+                                ? KafkaAclAuthorizer.withResponseFilter(
+                                        call, response -> add(response, permissions))
                                 : call);
     }
 
@@ -36,7 +37,8 @@ final class GroupAuthorizedOperations {
         };
     }
 
-    private static @Nullable ApiMessage add(@Nullable ApiMessage response, KafkaPermissions allowed) {
+    private static @Nullable ApiMessage add(
+            @Nullable ApiMessage response, KafkaPermissions allowed) {
         if (response instanceof DescribeGroupsResponseData data) {
             data.groups().stream()
                     .filter(group -> group.errorCode() == Errors.NONE.code())

@@ -15,7 +15,10 @@ import java.util.concurrent.CompletionException;
 
 /// Handles FindCoordinator for groups and transactions, and forwards all group requests to the
 /// group coordinator.
-record GroupCalls(ConsumerGroupCoordinator groups, ProducerTransactions transactions, BrokerAddresses brokers) {
+record GroupCalls(
+        ConsumerGroupCoordinator groups,
+        ProducerTransactions transactions,
+        BrokerAddresses brokers) {
 
     private static final int FIRST_VERSION_WITH_BATCHING = 4;
 
@@ -30,7 +33,9 @@ record GroupCalls(ConsumerGroupCoordinator groups, ProducerTransactions transact
                 .thenAccept(
                         ready -> {
                             if (call.version() < FIRST_VERSION_WITH_BATCHING) {
-                                call.respond(toSingleKeyResponse(coordinator(call, request.key(), isGroup, ready)));
+                                call.respond(
+                                        toSingleKeyResponse(
+                                                coordinator(call, request.key(), isGroup, ready)));
                                 return;
                             }
                             List<Coordinator> all = new ArrayList<>();

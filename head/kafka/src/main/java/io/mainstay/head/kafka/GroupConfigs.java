@@ -58,7 +58,8 @@ record GroupConfigs(GroupSettingStore settings) {
     /// @return an empty string on success, or the reason why nothing was changed
     CompletableFuture<String> alter(
             String group, Map<String, @Nullable String> changes, boolean validateOnly) {
-        String problem = group.isEmpty() ? "Group name must not be empty" : GroupSetting.validate(changes);
+        String problem =
+                group.isEmpty() ? "Group name must not be empty" : GroupSetting.validate(changes);
         return problem != null || validateOnly
                 ? CompletableFuture.completedFuture(problem == null ? "" : problem)
                 : settings.change(group, changes);

@@ -2,9 +2,9 @@ package io.mainstay.head.kafka;
 
 import io.mainstay.access.api.Role;
 import io.mainstay.head.base.ClientPrincipal;
-import io.mainstay.topics.api.KafkaAcl;
-import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.AclSet;
+import io.mainstay.topics.api.AclStore;
+import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.TopicStore;
 
 import org.apache.kafka.common.errors.ApiException;
@@ -39,7 +39,8 @@ record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
     /// Runs the handler if the request is allowed, and rejects the request otherwise.
     ///
     /// @param handler receives the allowed part of the request
-    void authorize(KafkaCall call, ClientPrincipal user, BiConsumer<KafkaCall, KafkaPermissions> handler) {
+    void authorize(
+            KafkaCall call, ClientPrincipal user, BiConsumer<KafkaCall, KafkaPermissions> handler) {
         AclSet acls = store.current();
         String host = acls.isEmpty() ? "" : call.context().clientAddress().getHostAddress();
         KafkaPermissions permissions = new KafkaPermissions(user, acls, host);
@@ -56,7 +57,9 @@ record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
             default -> {
                 ApiException denial = findDenial(requester);
                 if (denial == null) {
-                    next.accept(withResponseFilter(call, message -> removeUnauthorized(requester, message)));
+                    next.accept(
+                            withResponseFilter(
+                                    call, message -> removeUnauthorized(requester, message)));
                 } else {
                     call.reject(denial);
                 }
@@ -73,7 +76,8 @@ record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
     }
 
     /// Returns a copy of the call that applies `filter` to its response.
-    static KafkaCall withResponseFilter(KafkaCall call, UnaryOperator<@Nullable ApiMessage> filter) {
+    static KafkaCall withResponseFilter(
+            KafkaCall call, UnaryOperator<@Nullable ApiMessage> filter) {
         return new KafkaCall(
                 call.context(),
                 call.request(),
@@ -84,7 +88,8 @@ record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
     }
 
     private @Nullable ApiException findDenial(Requester requester) {
-        List<AclRequirements.Requirement> needs = AclRequirements.of(requester.call().request().data(), logs.topics());
+        List<AclRequirements.Requirement> needs =
+                AclRequirements.of(requester.call().request().data(), logs.topics());
         if (needs == null) {
             return Errors.CLUSTER_AUTHORIZATION_FAILED.exception();
         }
@@ -92,7 +97,8 @@ record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
             if (!requester.isAllowed(need.operation(), need.resource(), need.name())) {
                 return switch (need.resource()) {
                     case KafkaAcl.GROUP -> Errors.GROUP_AUTHORIZATION_FAILED.exception();
-                    case KafkaAcl.TRANSACTIONAL_ID -> Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception();
+                    case KafkaAcl.TRANSACTIONAL_ID ->
+                            Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception();
                     default -> Errors.TOPIC_AUTHORIZATION_FAILED.exception();
                 };
             }
@@ -100,11 +106,17 @@ record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
         return null;
     }
 
-    private static @Nullable ApiMessage removeUnauthorized(Requester requester, @Nullable ApiMessage message) {
+    private static @Nullable ApiMessage removeUnauthorized(
+            Requester requester, @Nullable ApiMessage message) {
         if (message instanceof ListGroupsResponseData groups) {
             groups.setGroups(
                     groups.groups().stream()
-                            .filter(each -> requester.isAllowed(KafkaAcl.DESCRIBE, KafkaAcl.GROUP, each.groupId()))
+                            .filter(
+                                    each ->
+                                            requester.isAllowed(
+                                                    KafkaAcl.DESCRIBE,
+                                                    KafkaAcl.GROUP,
+                                                    each.groupId()))
                             .toList());
         } else if (message instanceof DescribeLogDirsResponseData directories) {
             directories
@@ -132,9 +144,12 @@ record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
         return message;
     }
 
-    private void authorizeProduce(Requester requester, ProduceRequestData request, Consumer<KafkaCall> next) {
+    private void authorizeProduce(
+            Requester requester, ProduceRequestData request, Consumer<KafkaCall> next) {
         String transactionalId = request.transactionalId();
-        if (transactionalId != null && !requester.isAllowed(KafkaAcl.WRITE, KafkaAcl.TRANSACTIONAL_ID, transactionalId)) {
+        if (transactionalId != null
+                && !requester.isAllowed(
+                        KafkaAcl.WRITE, KafkaAcl.TRANSACTIONAL_ID, transactionalId)) {
             requester.call().reject(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception());
             return;
         }
@@ -165,7 +180,8 @@ record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
         topic.partitionData()
                 .forEach(
                         partition ->
-                                topicResponse.partitionResponses()
+                                topicResponse
+                                        .partitionResponses()
                                         .add(
                                                 new PartitionProduceResponse()
                                                         .setIndex(partition.index())

@@ -1,8 +1,8 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.topics.api.TopicStore;
-import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.platform.Clock;
+import io.mainstay.topics.api.ReplicationStatus;
+import io.mainstay.topics.api.TopicStore;
 
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.SortedMap;
 
 /// Describes the cluster: its brokers, and the raft group `meta` as Kafka's metadata quorum.
-record KafkaClusterCalls(KafkaConfig config, TopicStore logs, BrokerAddresses brokers, Clock clock) {
+record KafkaClusterCalls(
+        KafkaConfig config, TopicStore logs, BrokerAddresses brokers, Clock clock) {
 
     private static final byte BROKER_ENDPOINTS = 1;
     private static final byte CONTROLLER_ENDPOINTS = 2;
@@ -64,7 +65,9 @@ record KafkaClusterCalls(KafkaConfig config, TopicStore logs, BrokerAddresses br
                                 == 0;
         if (!isMetadataPartition || quorum == null) {
             Errors error =
-                    isMetadataPartition ? Errors.NOT_LEADER_OR_FOLLOWER : Errors.UNKNOWN_TOPIC_OR_PARTITION;
+                    isMetadataPartition
+                            ? Errors.NOT_LEADER_OR_FOLLOWER
+                            : Errors.UNKNOWN_TOPIC_OR_PARTITION;
             call.respond(DescribeQuorumRequest.getPartitionLevelErrorResponse(request, error));
             return;
         }

@@ -132,7 +132,11 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         }
     }
 
-    KafkaConnection(KafkaRequestDispatcher dispatcher, Authenticator authenticator, AccessControl access, KafkaListenerConfig listener) {
+    KafkaConnection(
+            KafkaRequestDispatcher dispatcher,
+            Authenticator authenticator,
+            AccessControl access,
+            KafkaListenerConfig listener) {
         this.dispatcher = dispatcher;
         this.sasl =
                 new SaslHandler(
@@ -325,7 +329,9 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         if (user == null && key != ApiKeys.API_VERSIONS) {
             throw new IOException("%s request before authentication".formatted(key.name));
         }
-        if (user != null && key != ApiKeys.API_VERSIONS && !KafkaRoleAuthorizer.isAllowed(user, key)) {
+        if (user != null
+                && key != ApiKeys.API_VERSIONS
+                && !KafkaRoleAuthorizer.isAllowed(user, key)) {
             call.reject(Errors.CLUSTER_AUTHORIZATION_FAILED.exception());
             return;
         }
@@ -369,7 +375,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         if (context.executor().inEventLoop()) {
             completeRequest(context, requestContext, pending, message);
         } else {
-            context.executor().execute(() -> completeRequest(context, requestContext, pending, message));
+            context.executor()
+                    .execute(() -> completeRequest(context, requestContext, pending, message));
         }
     }
 
@@ -394,7 +401,11 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         } else if (message != null && !disconnected) {
             try {
                 pending.response =
-                        KafkaResponseEncoder.write(context.alloc(), requestContext.header, requestContext.apiVersion(), message);
+                        KafkaResponseEncoder.write(
+                                context.alloc(),
+                                requestContext.header,
+                                requestContext.apiVersion(),
+                                message);
             } catch (RuntimeException e) {
                 LOG.error("Cannot serialize the response to {}", requestContext.header, e);
                 closing = true;
@@ -468,7 +479,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         inputBroken |= !(cause instanceof IOException);
         if (cause instanceof IOException || cause instanceof UncheckedIOException) {
-            LOG.debug("Connection to Kafka client {} lost", context.channel().remoteAddress(), cause);
+            LOG.debug(
+                    "Connection to Kafka client {} lost", context.channel().remoteAddress(), cause);
         } else if (cause.getCause() instanceof javax.net.ssl.SSLException
                 || cause instanceof TooLongFrameException) {
             LOG.info(
@@ -476,7 +488,10 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
                     context.channel().remoteAddress(),
                     cause.getMessage());
         } else {
-            LOG.warn("Unexpected error on the connection of Kafka client {}", context.channel().remoteAddress(), cause);
+            LOG.warn(
+                    "Unexpected error on the connection of Kafka client {}",
+                    context.channel().remoteAddress(),
+                    cause);
         }
         context.close();
     }

@@ -13,11 +13,11 @@ import io.mainstay.head.tcp.TcpPort;
 import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.GroupSettingStore;
-import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.PartitionProducers;
 import io.mainstay.topics.api.ProducerTransactions;
 import io.mainstay.topics.api.QuotaStore;
 import io.mainstay.topics.api.ShareGroupDelivery;
+import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
 
 import org.jspecify.annotations.Nullable;
@@ -70,7 +70,8 @@ final class KafkaHead implements Head {
         try {
             for (KafkaListenerConfig listener : config.listeners()) {
                 Authenticator users = authenticator(listener, context, access);
-                head.listen(listener, () -> new KafkaConnection(dispatcher, users, access, listener));
+                head.listen(
+                        listener, () -> new KafkaConnection(dispatcher, users, access, listener));
             }
             started = true;
         } finally {

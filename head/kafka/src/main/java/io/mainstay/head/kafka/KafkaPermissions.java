@@ -2,8 +2,8 @@ package io.mainstay.head.kafka;
 
 import io.mainstay.access.api.Role;
 import io.mainstay.head.base.ClientPrincipal;
-import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.AclSet;
+import io.mainstay.topics.api.KafkaAcl;
 
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;

@@ -123,7 +123,8 @@ final class KafkaRequestDecoder extends LengthFieldBasedFrameDecoder {
                         resume.run();
                     }
                 };
-        holder[0] = new RequestMemory.Reservation(length, () -> context.executor().execute(granted));
+        holder[0] =
+                new RequestMemory.Reservation(length, () -> context.executor().execute(granted));
         reservation = holder[0];
         state = State.WAITING;
         if (memory.reserve(holder[0])) {

@@ -2,16 +2,16 @@ package io.mainstay.head.kafka;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.platform.Platform;
 import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.GroupSettingStore;
-import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.PartitionProducers;
 import io.mainstay.topics.api.ProducerTransactions;
 import io.mainstay.topics.api.QuotaStore;
 import io.mainstay.topics.api.ShareGroupDelivery;
+import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
 import io.mainstay.topics.coordinator.TransactionCoordinator;
-import io.mainstay.platform.Platform;
 
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -81,7 +81,8 @@ final class KafkaRequestDispatcher {
     private final ResponseMemory responseMemory =
             new ResponseMemory(Runtime.getRuntime().maxMemory() / RESPONSE_HEAP_DIVISOR);
 
-    private final RequestMemory produceMemory = new RequestMemory(TopicStore.MAX_APPEND_BYTES_IN_FLIGHT);
+    private final RequestMemory produceMemory =
+            new RequestMemory(TopicStore.MAX_APPEND_BYTES_IN_FLIGHT);
 
     /// Matches the raft log's limit for large commands, so that producers wait instead of being
     /// rejected.
@@ -126,15 +127,18 @@ final class KafkaRequestDispatcher {
                         new BrokerConfigs(config, logs, brokers));
         OffsetCalls offsets = new OffsetCalls(logs, topics);
         handlers.put(
-                ApiKeys.API_VERSIONS, new ApiVersionsCall(this, transactions, logs.nodeId())::apiVersions);
+                ApiKeys.API_VERSIONS,
+                new ApiVersionsCall(this, transactions, logs.nodeId())::apiVersions);
         permissionAwareHandlers.put(ApiKeys.METADATA, metadata::metadata);
-        permissionAwareHandlers.put(ApiKeys.DESCRIBE_TOPIC_PARTITIONS, metadata::describeTopicPartitions);
+        permissionAwareHandlers.put(
+                ApiKeys.DESCRIBE_TOPIC_PARTITIONS, metadata::describeTopicPartitions);
         KafkaClusterCalls cluster = new KafkaClusterCalls(config, logs, brokers, platform.clock());
         permissionAwareHandlers.put(ApiKeys.DESCRIBE_CLUSTER, cluster::describe);
         handlers.put(ApiKeys.DESCRIBE_QUORUM, cluster::describeQuorum);
         handlers.put(ApiKeys.PRODUCE, new ProduceCall(logs, topics)::produce);
         handlers.put(
-                ApiKeys.FETCH, new FetchCall(logs, topics, responseMemory, acls, platform.clock())::fetch);
+                ApiKeys.FETCH,
+                new FetchCall(logs, topics, responseMemory, acls, platform.clock())::fetch);
         handlers.put(ApiKeys.LIST_OFFSETS, new ListOffsetsCall(logs)::list);
         handlers.put(ApiKeys.OFFSET_FOR_LEADER_EPOCH, offsets::offsetForLeaderEpoch);
         handlers.put(ApiKeys.DELETE_RECORDS, offsets::deleteRecords);
@@ -168,9 +172,13 @@ final class KafkaRequestDispatcher {
                 key ->
                         permissionAwareHandlers.put(
                                 key,
-                                UnauthorizedTopicFilter.wrap(GroupAuthorizedOperations.wrap(groups::forwardToCoordinator))));
+                                UnauthorizedTopicFilter.wrap(
+                                        GroupAuthorizedOperations.wrap(
+                                                groups::forwardToCoordinator))));
         for (ApiKeys key : List.of(ApiKeys.OFFSET_FETCH, ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS)) {
-            permissionAwareHandlers.put(key, UnauthorizedTopicFilter.wrap((call, _) -> groups.forwardToCoordinator(call)));
+            permissionAwareHandlers.put(
+                    key,
+                    UnauthorizedTopicFilter.wrap((call, _) -> groups.forwardToCoordinator(call)));
         }
         handlers.put(
                 ApiKeys.INIT_PRODUCER_ID,
@@ -178,7 +186,8 @@ final class KafkaRequestDispatcher {
         handlers.put(ApiKeys.ADD_PARTITIONS_TO_TXN, transactionCalls::addPartitions);
         handlers.put(ApiKeys.ADD_OFFSETS_TO_TXN, transactionCalls::addOffsets);
         handlers.put(ApiKeys.END_TXN, transactionCalls::endTransaction);
-        TransactionAdminCalls transactionAdminCalls = new TransactionAdminCalls(logs, transactions, platform.clock());
+        TransactionAdminCalls transactionAdminCalls =
+                new TransactionAdminCalls(logs, transactions, platform.clock());
         handlers.put(ApiKeys.LIST_TRANSACTIONS, transactionAdminCalls::list);
         permissionAwareHandlers.put(
                 ApiKeys.DESCRIBE_TRANSACTIONS,
@@ -259,7 +268,11 @@ final class KafkaRequestDispatcher {
         } catch (ApiException rejected) {
             call.reject(rejected);
         } catch (RuntimeException e) {
-            LOG.error("Request {} from Kafka client {} failed", key.name, call.context().clientId(), e);
+            LOG.error(
+                    "Request {} from Kafka client {} failed",
+                    key.name,
+                    call.context().clientId(),
+                    e);
             call.reject(Errors.UNKNOWN_SERVER_ERROR.exception());
         }
     }

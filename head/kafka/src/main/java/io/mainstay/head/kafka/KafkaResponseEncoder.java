@@ -32,7 +32,8 @@ final class KafkaResponseEncoder {
 
         @Override
         public RecordsSend<? extends BaseRecords> toSend() {
-            throw new UnsupportedOperationException("Records are serialized by the response encoder, not through a Send");
+            throw new UnsupportedOperationException(
+                    "Records are serialized by the response encoder, not through a Send");
         }
     }
 
@@ -83,7 +84,9 @@ final class KafkaResponseEncoder {
             SplittingWriter output = new SplittingWriter(ByteBuffer.allocate(bytesWithoutRecords));
             write(output, size.totalSize(), header, headerVersion, message, version, cache);
             ChunkedFetchResponse response = new ChunkedFetchResponse(output.parts(), bytes);
-            return bytes <= ChunkedFetchResponse.CHUNK_BYTES ? response.readChunk(allocator) : response;
+            return bytes <= ChunkedFetchResponse.CHUNK_BYTES
+                    ? response.readChunk(allocator)
+                    : response;
         }
         ByteBuf out = allocator.directBuffer(bytes, bytes);
         boolean written = false;

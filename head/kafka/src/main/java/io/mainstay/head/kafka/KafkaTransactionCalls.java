@@ -1,12 +1,12 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.ProducerTransactions;
 import io.mainstay.topics.api.ProducerTransactions.Done;
 import io.mainstay.topics.api.ProducerTransactions.Outcome;
 import io.mainstay.topics.api.ProducerTransactions.Producer;
 import io.mainstay.topics.api.ProducerTransactions.Reason;
 import io.mainstay.topics.api.ProducerTransactions.Rejected;
+import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
@@ -50,7 +50,8 @@ record KafkaTransactionCalls(TopicStore logs, ProducerTransactions transactions,
         } else {
             Producer existing = new Producer(request.producerId(), request.producerEpoch());
             transactions
-                    .initProducer(request.transactionalId(), request.transactionTimeoutMs(), existing)
+                    .initProducer(
+                            request.transactionalId(), request.transactionTimeoutMs(), existing)
                     .thenAccept(
                             outcome ->
                                     call.respond(
@@ -108,7 +109,8 @@ record KafkaTransactionCalls(TopicStore logs, ProducerTransactions transactions,
         transactions
                 .addPartitions(
                         request.v3AndBelowTransactionalId(),
-                        new Producer(request.v3AndBelowProducerId(), request.v3AndBelowProducerEpoch()),
+                        new Producer(
+                                request.v3AndBelowProducerId(), request.v3AndBelowProducerEpoch()),
                         partitions,
                         List.of())
                 .thenAccept(
@@ -116,7 +118,10 @@ record KafkaTransactionCalls(TopicStore logs, ProducerTransactions transactions,
                                 call.respond(
                                         addPartitionsResponse(
                                                 request,
-                                                error(outcome, call.version() >= FIRST_VERSION_WITH_FENCED))));
+                                                error(
+                                                        outcome,
+                                                        call.version()
+                                                                >= FIRST_VERSION_WITH_FENCED))));
     }
 
     /// Builds a response with the same error for all partitions, except those that do not exist.
@@ -129,7 +134,8 @@ record KafkaTransactionCalls(TopicStore logs, ProducerTransactions transactions,
             TopicView existing = logs.topics().topic(topic.name());
             for (int partition : topic.partitions()) {
                 boolean exists = existing != null && existing.hasPartition(partition);
-                topicResult.resultsByPartition()
+                topicResult
+                        .resultsByPartition()
                         .add(
                                 new AddPartitionsToTxnPartitionResult()
                                         .setPartitionIndex(partition)
@@ -180,7 +186,10 @@ record KafkaTransactionCalls(TopicStore logs, ProducerTransactions transactions,
                             EndTxnResponseData response =
                                     new EndTxnResponseData()
                                             .setErrorCode(
-                                                    error(outcome, call.version() >= FIRST_VERSION_WITH_FENCED)
+                                                    error(
+                                                                    outcome,
+                                                                    call.version()
+                                                                            >= FIRST_VERSION_WITH_FENCED)
                                                             .code());
                             if (bumpsEpoch && outcome instanceof Done(Producer next)) {
                                 response.setProducerId(next.id()).setProducerEpoch(next.epoch());

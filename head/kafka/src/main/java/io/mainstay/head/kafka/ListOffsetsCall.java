@@ -93,7 +93,8 @@ record ListOffsetsCall(TopicStore logs) {
             result.setErrorCode(Errors.NOT_LEADER_OR_FOLLOWER.code());
             return DONE;
         }
-        Errors error = TopicResolver.epochError(partition.currentLeaderEpoch(), position.leaderEpoch());
+        Errors error =
+                TopicResolver.epochError(partition.currentLeaderEpoch(), position.leaderEpoch());
         if (error != Errors.NONE) {
             result.setErrorCode(error.code());
             return DONE;
@@ -134,7 +135,8 @@ record ListOffsetsCall(TopicStore logs) {
                 : Errors.KAFKA_STORAGE_ERROR;
     }
 
-    private static void set(KafkaCall call, TimedOffset found, ListOffsetsPartitionResponse result) {
+    private static void set(
+            KafkaCall call, TimedOffset found, ListOffsetsPartitionResponse result) {
         result.setOffset(found.offset()).setTimestamp(found.timestampMs());
         if (call.version() >= FIRST_VERSION_WITH_EPOCHS) {
             result.setLeaderEpoch(found.leaderEpoch());

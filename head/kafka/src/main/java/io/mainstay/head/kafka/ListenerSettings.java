@@ -3,10 +3,10 @@ package io.mainstay.head.kafka;
 import static io.mainstay.head.kafka.KafkaHeadFactory.PLAIN;
 import static io.mainstay.head.kafka.KafkaHeadFactory.TLS;
 
-import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
+import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.kafka.KafkaListenerConfig.Authentication;
@@ -128,13 +128,16 @@ final class ListenerSettings {
     private void addDefault(HeadPort port, @Nullable TlsKeyFiles tls) {
         AdvertisedAddress address = advertised(port.id().toUpperCase(Locale.ROOT));
         String defaultHost = values.text(ADVERTISED_HOST);
-        if (!defaultHost.isEmpty() && AdvertisedAddress.parse(defaultHost) == null && !port.tlsOnly()) {
+        if (!defaultHost.isEmpty()
+                && AdvertisedAddress.parse(defaultHost) == null
+                && !port.tlsOnly()) {
             reject(
                     ADVERTISED_HOST,
                     "has the invalid value '%s' (allowed: host, or host:port with a port from 1 to 65535)",
                     defaultHost);
         }
-        if (PLAIN.isEnabled(values) && (!port.tlsOnly() || (tls != null && port.isEnabled(values)))) {
+        if (PLAIN.isEnabled(values)
+                && (!port.tlsOnly() || (tls != null && port.isEnabled(values)))) {
             listeners.add(
                     new KafkaListenerConfig(
                             port.id(),
@@ -158,7 +161,8 @@ final class ListenerSettings {
         TlsKeyFiles tls = encrypted ? tls(name) : null;
         int colon = address.lastIndexOf(':');
         String digits = address.substring(colon + 1);
-        AdvertisedAddress host = AdvertisedAddress.parse(colon > 0 ? address.substring(0, colon) : "");
+        AdvertisedAddress host =
+                AdvertisedAddress.parse(colon > 0 ? address.substring(0, colon) : "");
         if (colon < 0
                 || !PORT.matcher(digits).matches()
                 || Integer.parseInt(digits) > MAX_PORT
@@ -196,7 +200,9 @@ final class ListenerSettings {
     private static boolean conflicts(KafkaListenerConfig one, KafkaListenerConfig other) {
         return one.port() != 0
                 && one.port() == other.port()
-                && (one.host().equals(other.host()) || isWildcard(one.host()) || isWildcard(other.host()));
+                && (one.host().equals(other.host())
+                        || isWildcard(one.host())
+                        || isWildcard(other.host()));
     }
 
     private static boolean isWildcard(String host) {

@@ -1,9 +1,9 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.topics.api.KafkaAcl;
-import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.topics.api.TopicChange;
+import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 
 import org.apache.kafka.common.Uuid;
@@ -124,7 +124,8 @@ record MetadataCalls(
         Supplier<CompletableFuture<Boolean>> internal = internalTopics.get(name);
         CompletableFuture<?> created =
                 internal == null
-                        ? logs.change(new TopicChange.Create(name, config.defaultPartitions(), Map.of()))
+                        ? logs.change(
+                                new TopicChange.Create(name, config.defaultPartitions(), Map.of()))
                         : internal.get();
         return created.thenApply(
                 _ -> {
@@ -193,7 +194,8 @@ record MetadataCalls(
                 : partition.setLeaderId(-1).setErrorCode(Errors.LEADER_NOT_AVAILABLE.code());
     }
 
-    private void respond(KafkaCall call, KafkaPermissions permissions, List<MetadataResponseTopic> topics) {
+    private void respond(
+            KafkaCall call, KafkaPermissions permissions, List<MetadataResponseTopic> topics) {
         MetadataRequestData request = call.data(MetadataRequestData.class);
         SortedMap<Integer, AdvertisedAddress> all = brokers.all(call);
         MetadataResponseData response =

@@ -2,9 +2,9 @@ package io.mainstay.head.kafka;
 
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.PartitionOffsets;
+import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicStore.EpochEnd;
-import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicView;
 
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
@@ -52,7 +52,8 @@ record OffsetCalls(TopicStore logs, TopicResolver topics) {
                     continue;
                 }
                 Errors error =
-                        TopicResolver.epochError(partition.currentLeaderEpoch(), position.leaderEpoch());
+                        TopicResolver.epochError(
+                                partition.currentLeaderEpoch(), position.leaderEpoch());
                 end.setErrorCode(error.code());
                 if (error == Errors.NONE) {
                     end.setLeaderEpoch(found.epoch()).setEndOffset(found.endOffset());
@@ -67,7 +68,8 @@ record OffsetCalls(TopicStore logs, TopicResolver topics) {
         DeleteRecordsResponseData response = new DeleteRecordsResponseData();
         List<CompletableFuture<?>> deletions = new ArrayList<>();
         for (var topic : request.topics()) {
-            DeleteRecordsTopicResult topicResult = new DeleteRecordsTopicResult().setName(topic.name());
+            DeleteRecordsTopicResult topicResult =
+                    new DeleteRecordsTopicResult().setName(topic.name());
             response.topics().add(topicResult);
             TopicView view = logs.topics().topic(topic.name());
             for (var partition : topic.partitions()) {
@@ -78,10 +80,7 @@ record OffsetCalls(TopicStore logs, TopicResolver topics) {
                 topicResult.partitions().add(result);
                 Errors error =
                         deletionError(
-                                topic.name(),
-                                view,
-                                partition.partitionIndex(),
-                                partition.offset());
+                                topic.name(), view, partition.partitionIndex(), partition.offset());
                 if (view == null || error != Errors.NONE) {
                     result.setErrorCode(error.code());
                 } else {

@@ -1,9 +1,9 @@
 package io.mainstay.head.kafka;
 
+import io.mainstay.platform.Disk;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
-import io.mainstay.platform.Disk;
 
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -57,7 +57,8 @@ record PartitionPlacementCalls(TopicStore logs, Disk disk) {
             for (int i = 0; i < topic.partitions(); i++) {
                 PartitionOffsets position = logs.localOffsets(topic, i);
                 if (position != null && (requested == null || requested.partitions().contains(i))) {
-                    topicResult.partitions()
+                    topicResult
+                            .partitions()
                             .add(
                                     new DescribeLogDirsPartition()
                                             .setPartitionIndex(i)
@@ -80,11 +81,16 @@ record PartitionPlacementCalls(TopicStore logs, Disk disk) {
         ElectLeadersResponseData response = new ElectLeadersResponseData();
         if (request.topicPartitions() != null) {
             for (TopicPartitions topic : request.topicPartitions()) {
-                ReplicaElectionResult topicResult = new ReplicaElectionResult().setTopic(topic.topic());
+                ReplicaElectionResult topicResult =
+                        new ReplicaElectionResult().setTopic(topic.topic());
                 response.replicaElectionResults().add(topicResult);
                 TopicView view = logs.topics().topic(topic.topic());
                 topic.partitions()
-                        .forEach(partition -> topicResult.partitionResult().add(electionResult(view, partition)));
+                        .forEach(
+                                partition ->
+                                        topicResult
+                                                .partitionResult()
+                                                .add(electionResult(view, partition)));
             }
         }
         call.respond(response);
@@ -116,10 +122,16 @@ record PartitionPlacementCalls(TopicStore logs, Disk disk) {
                 new AlterPartitionReassignmentsResponseData();
         for (ReassignableTopic topic :
                 call.data(AlterPartitionReassignmentsRequestData.class).topics()) {
-            ReassignableTopicResponse topicResult = new ReassignableTopicResponse().setName(topic.name());
+            ReassignableTopicResponse topicResult =
+                    new ReassignableTopicResponse().setName(topic.name());
             response.responses().add(topicResult);
             TopicView view = logs.topics().topic(topic.name());
-            topic.partitions().forEach(partition -> topicResult.partitions().add(reassignmentResult(view, partition)));
+            topic.partitions()
+                    .forEach(
+                            partition ->
+                                    topicResult
+                                            .partitions()
+                                            .add(reassignmentResult(view, partition)));
         }
         call.respond(response);
     }
@@ -137,7 +149,8 @@ record PartitionPlacementCalls(TopicStore logs, Disk disk) {
                     .setErrorMessage("No reassignment is in progress");
         }
         TopicStore.Leadership leadership = logs.leadership(topic, requested.partitionIndex());
-        List<Integer> replicas = leadership == null ? List.of(logs.nodeId()) : leadership.replicas();
+        List<Integer> replicas =
+                leadership == null ? List.of(logs.nodeId()) : leadership.replicas();
         return replicas.size() == requested.replicas().size()
                         && new HashSet<>(replicas).equals(new HashSet<>(requested.replicas()))
                 ? result

@@ -6,8 +6,8 @@ import io.mainstay.topics.api.AppendOutcome.Rejected;
 import io.mainstay.topics.api.AppendOutcome.Stored;
 import io.mainstay.topics.api.AppendOutcome.Unknown;
 import io.mainstay.topics.api.PartitionOffsets;
-import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicSetting;
+import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TransactionalWrite;
 import io.mainstay.topics.batch.BatchEnvelope;
@@ -67,7 +67,8 @@ record ProduceCall(TopicStore logs, TopicResolver topics) {
                 request.transactionalId() == null
                         ? null
                         : new TransactionalWrite(
-                                request.transactionalId(), call.version() >= FIRST_VERSION_WITH_IMPLICIT_ADD);
+                                request.transactionalId(),
+                                call.version() >= FIRST_VERSION_WITH_IMPLICIT_ADD);
         ProduceResponseData produceResponse = new ProduceResponseData();
         // Starts at 1, so that no response is sent until all appends are submitted.
         AtomicInteger pending = new AtomicInteger(1);
@@ -76,7 +77,9 @@ record ProduceCall(TopicStore logs, TopicResolver topics) {
             TopicProduceResponse topicResponse =
                     new TopicProduceResponse().setName(topic.name()).setTopicId(topic.topicId());
             produceResponse.responses().add(topicResponse);
-            TopicView view = topics.find(call.version(), FIRST_VERSION_WITH_IDS, topic.name(), topic.topicId());
+            TopicView view =
+                    topics.find(
+                            call.version(), FIRST_VERSION_WITH_IDS, topic.name(), topic.topicId());
             for (PartitionProduceData partition : topic.partitionData()) {
                 PartitionProduceResponse response =
                         new PartitionProduceResponse()
@@ -84,7 +87,9 @@ record ProduceCall(TopicStore logs, TopicResolver topics) {
                                 .setBaseOffset(-1);
                 topicResponse.partitionResponses().add(response);
                 if (view == null) {
-                    response.setErrorCode(TopicResolver.notFoundError(call.version(), FIRST_VERSION_WITH_IDS).code());
+                    response.setErrorCode(
+                            TopicResolver.notFoundError(call.version(), FIRST_VERSION_WITH_IDS)
+                                    .code());
                     continue;
                 }
                 Errors error = requestError(view, partition, call.version());
@@ -136,7 +141,9 @@ record ProduceCall(TopicStore logs, TopicResolver topics) {
         if (version < FIRST_VERSION_WITH_ZSTD && batch.zstd()) {
             return Errors.UNSUPPORTED_COMPRESSION_TYPE;
         }
-        return TopicResolver.isInternal(topic.name()) ? Errors.INVALID_TOPIC_EXCEPTION : Errors.NONE;
+        return TopicResolver.isInternal(topic.name())
+                ? Errors.INVALID_TOPIC_EXCEPTION
+                : Errors.NONE;
     }
 
     /// Adds the append time of a stored batch, or the invalid records of a rejected one.
@@ -191,7 +198,8 @@ record ProduceCall(TopicStore logs, TopicResolver topics) {
         return null;
     }
 
-    private static void countDown(KafkaCall call, ProduceResponseData produceResponse, AtomicInteger pending) {
+    private static void countDown(
+            KafkaCall call, ProduceResponseData produceResponse, AtomicInteger pending) {
         if (pending.decrementAndGet() == 0) {
             call.respond(produceResponse);
         }

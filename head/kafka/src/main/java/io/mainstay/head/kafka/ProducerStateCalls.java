@@ -1,10 +1,10 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.PartitionProducers;
 import io.mainstay.topics.api.PartitionProducers.AbortResult;
 import io.mainstay.topics.api.PartitionProducers.ActiveProducer;
 import io.mainstay.topics.api.ProducerTransactions.Producer;
+import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 
 import org.apache.kafka.common.message.DescribeProducersRequestData;
@@ -108,7 +108,8 @@ record ProducerStateCalls(TopicStore logs, PartitionProducers producers) {
                 .thenRun(() -> call.respond(answer));
     }
 
-    private CompletableFuture<Errors> abortTransaction(WritableTxnMarker marker, String topic, int partition) {
+    private CompletableFuture<Errors> abortTransaction(
+            WritableTxnMarker marker, String topic, int partition) {
         TopicView view = logs.topics().topic(topic);
         if (marker.transactionResult()) {
             return CompletableFuture.completedFuture(Errors.INVALID_REQUEST);
@@ -117,7 +118,8 @@ record ProducerStateCalls(TopicStore logs, PartitionProducers producers) {
             return CompletableFuture.completedFuture(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         }
         return producers
-                .abortHanging(view, partition, new Producer(marker.producerId(), marker.producerEpoch()))
+                .abortHanging(
+                        view, partition, new Producer(marker.producerId(), marker.producerEpoch()))
                 .thenApply(ProducerStateCalls::error);
     }
 

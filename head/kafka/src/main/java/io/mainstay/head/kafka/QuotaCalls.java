@@ -1,7 +1,7 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.topics.api.QuotaKind;
 import io.mainstay.topics.api.QuotaEntity;
+import io.mainstay.topics.api.QuotaKind;
 import io.mainstay.topics.api.QuotaStore;
 import io.mainstay.topics.api.QuotaStore.Change;
 
@@ -42,7 +42,8 @@ record QuotaCalls(QuotaStore quotas) {
             try {
                 changes.addAll(changes(entry));
             } catch (InvalidRequestException invalid) {
-                result.setErrorCode(Errors.INVALID_REQUEST.code()).setErrorMessage(invalid.getMessage());
+                result.setErrorCode(Errors.INVALID_REQUEST.code())
+                        .setErrorMessage(invalid.getMessage());
             }
         }
         AlterClientQuotasResponseData response =

@@ -1,11 +1,11 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.topics.api.QuotaKind;
+import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.QuotaEntity;
-import io.mainstay.topics.api.QuotaStore;
+import io.mainstay.topics.api.QuotaKind;
 import io.mainstay.topics.api.QuotaSet;
 import io.mainstay.topics.api.QuotaSet.EffectiveQuota;
-import io.mainstay.platform.Clock;
+import io.mainstay.topics.api.QuotaStore;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -54,7 +54,9 @@ final class QuotaMeter {
         }
 
         private double tokensAt(long now) {
-            return Math.min(rate * BURST_SECONDS, tokens + rate * (now - updatedAtNanos) / NANOS_PER_SECOND);
+            return Math.min(
+                    rate * BURST_SECONDS,
+                    tokens + rate * (now - updatedAtNanos) / NANOS_PER_SECOND);
         }
     }
 

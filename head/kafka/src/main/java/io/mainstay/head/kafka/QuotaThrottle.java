@@ -80,13 +80,17 @@ final class QuotaThrottle {
         RequestContext request = timedRequest;
         if (request != null) {
             timedRequest = null;
-            consume(QuotaKind.TIME, request, (meter.nanoTime() - timingStartNanos) / NANOS_PER_PERCENT);
+            consume(
+                    QuotaKind.TIME,
+                    request,
+                    (meter.nanoTime() - timingStartNanos) / NANOS_PER_PERCENT);
         }
     }
 
     /// Caps a fetch at the burst size. Otherwise the client would be throttled for a long time.
     void capFetchSize(RequestContext request, FetchRequestData fetch) {
-        EffectiveQuota share = meter.quotas().isEmpty() ? null : quotaFor(QuotaKind.FETCHED, request);
+        EffectiveQuota share =
+                meter.quotas().isEmpty() ? null : quotaFor(QuotaKind.FETCHED, request);
         if (share != null) {
             double max = Math.max(1, share.rate() * QuotaMeter.BURST_SECONDS);
             fetch.setMaxBytes((int) Math.min(fetch.maxBytes(), max));

@@ -29,7 +29,11 @@ final class ResponseMemory {
     /// @param requested the bytes that the client requested
     /// @return the bytes granted, which the caller must return with [#release]
     int reserve(int requested) {
-        long limit = Math.clamp((maxBytes - bytes.get()) / FREE_SPACE_DIVISOR, MIN_RESPONSE_BYTES, MAX_RESPONSE_BYTES);
+        long limit =
+                Math.clamp(
+                        (maxBytes - bytes.get()) / FREE_SPACE_DIVISOR,
+                        MIN_RESPONSE_BYTES,
+                        MAX_RESPONSE_BYTES);
         int granted = (int) Math.clamp(requested, 0, limit);
         bytes.addAndGet(granted);
         return granted;

@@ -2,11 +2,11 @@ package io.mainstay.head.kafka;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.Role;
-import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.AuthCredentials;
-import io.mainstay.head.base.GuestRule;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.base.AuthResult;
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.base.GuestRule;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 
@@ -112,7 +112,10 @@ final class SaslHandler {
                         call.loop()
                                 .execute(
                                         () -> {
-                                            if (verdict instanceof AuthResult.Granted(ClientPrincipal principal)
+                                            if (verdict
+                                                            instanceof
+                                                            AuthResult.Granted(
+                                                                    ClientPrincipal principal)
                                                     && isAdmitted(principal, call.caller())) {
                                                 call.caller().setPrincipal(principal);
                                                 call.respond(new SaslAuthenticateResponseData());
@@ -128,12 +131,16 @@ final class SaslHandler {
     private void authenticateScram(KafkaCall call, ScramExchange exchange, byte[] token) {
         byte[] challenge = exchange.evaluate(token);
         String name = challenge == null ? null : exchange.authenticatedUser();
-        ClientPrincipal principal = name == null ? null : authenticator.refresh(new ClientPrincipal(name, Role.CLIENT));
-        if (challenge == null || (name != null && (principal == null || !isAdmitted(principal, call.caller())))) {
+        ClientPrincipal principal =
+                name == null ? null : authenticator.refresh(new ClientPrincipal(name, Role.CLIENT));
+        if (challenge == null
+                || (name != null && (principal == null || !isAdmitted(principal, call.caller())))) {
             call.respond(
                     errorResponse(
                             Errors.SASL_AUTHENTICATION_FAILED,
-                            principal == null ? INVALID_CREDENTIALS : errorMessage(new AuthResult.Granted(principal))));
+                            principal == null
+                                    ? INVALID_CREDENTIALS
+                                    : errorMessage(new AuthResult.Granted(principal))));
             return;
         }
         if (principal != null) {
@@ -144,7 +151,8 @@ final class SaslHandler {
 
     /// Handles a raw token from an older client. A rejected client is disconnected, because this
     /// format has no error response.
-    void onRawToken(ChannelHandlerContext context, ByteBuffer bytes, KafkaClientState caller) throws IOException {
+    void onRawToken(ChannelHandlerContext context, ByteBuffer bytes, KafkaClientState caller)
+            throws IOException {
         rawTokenExpected = false;
         byte[] token = new byte[bytes.remaining()];
         bytes.get(token);
@@ -158,7 +166,10 @@ final class SaslHandler {
                         context.executor()
                                 .execute(
                                         () -> {
-                                            if (verdict instanceof AuthResult.Granted(ClientPrincipal principal)
+                                            if (verdict
+                                                            instanceof
+                                                            AuthResult.Granted(
+                                                                    ClientPrincipal principal)
                                                     && isAdmitted(principal, caller)) {
                                                 caller.setPrincipal(principal);
                                                 context.writeAndFlush(
@@ -172,11 +183,16 @@ final class SaslHandler {
 
     /// @return whether another token follows
     private boolean authenticateRawScram(
-            ChannelHandlerContext context, ScramExchange exchange, byte[] token, KafkaClientState caller) {
+            ChannelHandlerContext context,
+            ScramExchange exchange,
+            byte[] token,
+            KafkaClientState caller) {
         byte[] challenge = exchange.evaluate(token);
         String name = challenge == null ? null : exchange.authenticatedUser();
-        ClientPrincipal principal = name == null ? null : authenticator.refresh(new ClientPrincipal(name, Role.CLIENT));
-        if (challenge == null || (name != null && (principal == null || !isAdmitted(principal, caller)))) {
+        ClientPrincipal principal =
+                name == null ? null : authenticator.refresh(new ClientPrincipal(name, Role.CLIENT));
+        if (challenge == null
+                || (name != null && (principal == null || !isAdmitted(principal, caller)))) {
             context.close();
             return false;
         }
@@ -185,12 +201,14 @@ final class SaslHandler {
         }
         context.writeAndFlush(
                 Unpooled.wrappedBuffer(
-                        ByteBuffer.allocate(Integer.BYTES).putInt(challenge.length).array(), challenge));
+                        ByteBuffer.allocate(Integer.BYTES).putInt(challenge.length).array(),
+                        challenge));
         return principal == null;
     }
 
     private static boolean isAdmitted(ClientPrincipal principal, KafkaClientState caller) {
-        return KafkaRoleAuthorizer.canAuthenticate(principal) && GuestRule.isAllowed(principal.name(), caller.remote());
+        return KafkaRoleAuthorizer.canAuthenticate(principal)
+                && GuestRule.isAllowed(principal.name(), caller.remote());
     }
 
     private static SaslAuthenticateResponseData errorResponse(Errors error, String message) {
@@ -202,7 +220,8 @@ final class SaslHandler {
     private static String errorMessage(AuthResult verdict) {
         return switch (verdict) {
             case AuthResult.Unavailable _ -> "Credentials cannot be verified right now; try again";
-            case AuthResult.Granted(ClientPrincipal principal) -> KafkaRoleAuthorizer.rejectionReason(principal);
+            case AuthResult.Granted(ClientPrincipal principal) ->
+                    KafkaRoleAuthorizer.rejectionReason(principal);
             case AuthResult.Denied _, AuthResult.NeedsFullCheck _ -> INVALID_CREDENTIALS;
         };
     }

@@ -35,7 +35,8 @@ import java.util.stream.Stream;
 /// `kafka-configs.sh`.
 record ScramCalls(AccessControl access) {
 
-    private static final String UNKNOWN_USER = "User does not exist; create it with 'mainstay user add'";
+    private static final String UNKNOWN_USER =
+            "User does not exist; create it with 'mainstay user add'";
     private static final String DUPLICATE_USER = "The request names the user more than once";
 
     void describe(KafkaCall call) {
@@ -84,7 +85,8 @@ record ScramCalls(AccessControl access) {
     void alter(KafkaCall call) {
         AlterUserScramCredentialsRequestData request =
                 call.data(AlterUserScramCredentialsRequestData.class);
-        AlterUserScramCredentialsResponseData response = new AlterUserScramCredentialsResponseData();
+        AlterUserScramCredentialsResponseData response =
+                new AlterUserScramCredentialsResponseData();
         Set<String> duplicates =
                 duplicates(
                         Stream.concat(
@@ -93,7 +95,14 @@ record ScramCalls(AccessControl access) {
         // Run the changes sequentially, since they all add to the response.
         CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
         for (String name : duplicates) {
-            all = all.thenCompose(_ -> addResult(response, name, Errors.DUPLICATE_RESOURCE, DUPLICATE_USER));
+            all =
+                    all.thenCompose(
+                            _ ->
+                                    addResult(
+                                            response,
+                                            name,
+                                            Errors.DUPLICATE_RESOURCE,
+                                            DUPLICATE_USER));
         }
         for (ScramCredentialDeletion deletion : request.deletions()) {
             if (!duplicates.contains(deletion.name())) {
@@ -142,7 +151,8 @@ record ScramCalls(AccessControl access) {
             AlterUserScramCredentialsResponseData response, ScramCredentialUpsertion upsertion) {
         ScramMechanism mechanism = mechanism(upsertion.mechanism());
         if (upsertion.name().isEmpty()) {
-            return addResult(response, "", Errors.UNACCEPTABLE_CREDENTIAL, "The user name is empty");
+            return addResult(
+                    response, "", Errors.UNACCEPTABLE_CREDENTIAL, "The user name is empty");
         }
         if (mechanism == null) {
             return put(response, upsertion.name(), null, null);
@@ -159,7 +169,9 @@ record ScramCalls(AccessControl access) {
             ScramCredential credential =
                     new ScramFormatter(mechanism)
                             .generateCredential(
-                                    upsertion.salt(), upsertion.saltedPassword(), upsertion.iterations());
+                                    upsertion.salt(),
+                                    upsertion.saltedPassword(),
+                                    upsertion.iterations());
             return put(
                     response,
                     upsertion.name(),
@@ -185,7 +197,8 @@ record ScramCalls(AccessControl access) {
             @Nullable ScramMechanism mechanism,
             @Nullable ScramSecret secret) {
         if (mechanism == null) {
-            return addResult(response, name, Errors.UNSUPPORTED_SASL_MECHANISM, "Unknown SCRAM mechanism");
+            return addResult(
+                    response, name, Errors.UNSUPPORTED_SASL_MECHANISM, "Unknown SCRAM mechanism");
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
         access.putScram(

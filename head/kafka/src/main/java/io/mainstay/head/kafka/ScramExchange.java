@@ -32,7 +32,8 @@ final class ScramExchange {
         try {
             this.server = new ScramSaslServer(mechanism, Map.of(), this::lookUpCredential);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("JDK lacks the mandatory algorithm " + mechanism.hashAlgorithm(), e);
+            throw new IllegalStateException(
+                    "JDK lacks the mandatory algorithm " + mechanism.hashAlgorithm(), e);
         }
     }
 

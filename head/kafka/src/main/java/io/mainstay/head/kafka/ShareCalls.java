@@ -1,10 +1,10 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.ShareGroupDelivery;
+import io.mainstay.topics.api.ShareGroupDelivery.AckBatch;
 import io.mainstay.topics.api.ShareGroupDelivery.AckResult;
 import io.mainstay.topics.api.ShareGroupDelivery.AckType;
-import io.mainstay.topics.api.ShareGroupDelivery.AckBatch;
+import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 
 import org.apache.kafka.common.Uuid;
@@ -25,7 +25,11 @@ import java.util.concurrent.CompletableFuture;
 
 /// Handles ShareFetch and ShareAcknowledge, with which share group members acquire and acknowledge
 /// records.
-record ShareCalls(TopicStore logs, TopicResolver topics, ShareGroupDelivery shares, ResponseMemory responseMemory) {
+record ShareCalls(
+        TopicStore logs,
+        TopicResolver topics,
+        ShareGroupDelivery shares,
+        ResponseMemory responseMemory) {
 
     /// Topics have ids in all versions.
     private static final int FIRST_VERSION_WITH_IDS = 0;
@@ -73,7 +77,8 @@ record ShareCalls(TopicStore logs, TopicResolver topics, ShareGroupDelivery shar
 
     /// Returns the session, or `null` after rejecting the request because the session or epoch is
     /// invalid.
-    private @Nullable ShareSession continueSession(KafkaCall call, ShareSession.Key key, int epoch) {
+    private @Nullable ShareSession continueSession(
+            KafkaCall call, ShareSession.Key key, int epoch) {
         ShareSession existing = call.caller().shareSessions().get(key);
         if (existing == null) {
             call.reject(Errors.SHARE_SESSION_NOT_FOUND.exception());
@@ -122,7 +127,11 @@ record ShareCalls(TopicStore logs, TopicResolver topics, ShareGroupDelivery shar
                                                         each.lastOffset(),
                                                         each.acknowledgeTypes())));
                 all.add(
-                        acknowledgePartition(key, topic.topicId(), partition.partitionIndex(), acknowledgements)
+                        acknowledgePartition(
+                                        key,
+                                        topic.topicId(),
+                                        partition.partitionIndex(),
+                                        acknowledgements)
                                 .thenAccept(error -> data.setErrorCode(error.code())));
             }
         }

@@ -1,11 +1,11 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.topics.api.KafkaAcl;
-import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.ReadOutcome;
 import io.mainstay.topics.api.ReadOutcome.Found;
-import io.mainstay.topics.api.ShareGroupDelivery.AcquiredRange;
 import io.mainstay.topics.api.ShareGroupDelivery.AckBatch;
+import io.mainstay.topics.api.ShareGroupDelivery.AcquiredRange;
+import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 
 import org.apache.kafka.common.message.ShareFetchRequestData;
@@ -154,7 +154,10 @@ final class ShareFetchOperation {
 
     /// Reads partitions until one read does not complete synchronously.
     private void readNext() {
-        while (!finished && nextIndex < partitions.size() && records < request.maxRecords() && remainingBytes() > 0) {
+        while (!finished
+                && nextIndex < partitions.size()
+                && records < request.maxRecords()
+                && remainingBytes() > 0) {
             ShareSession.Partition part = partitions.get(nextIndex++);
             TopicView topic = calls.topic(part.topic());
             if (topic == null || !topic.hasPartition(part.partition())) {
@@ -210,7 +213,8 @@ final class ShareFetchOperation {
         return maxBytes - bytes;
     }
 
-    private void acquireRecords(ShareSession.Partition part, TopicView topic, long from, ReadOutcome outcome) {
+    private void acquireRecords(
+            ShareSession.Partition part, TopicView topic, long from, ReadOutcome outcome) {
         if (finished || !(outcome instanceof Found found) || found.records().bytes() == 0) {
             awaitChange = true;
             return;
@@ -228,7 +232,8 @@ final class ShareFetchOperation {
         if (acquired.isEmpty()) {
             return;
         }
-        PartitionData data = resultFor(part).setRecords(new KafkaResponseEncoder.RecordsRef(found.records()));
+        PartitionData data =
+                resultFor(part).setRecords(new KafkaResponseEncoder.RecordsRef(found.records()));
         for (AcquiredRange range : acquired) {
             data.acquiredRecords()
                     .add(
@@ -267,9 +272,11 @@ final class ShareFetchOperation {
         watches.add(calls.logs().watch(watched, wake));
         watches.add(calls.shares().watch(watched, wake));
         // Catch records that arrived between reading and watching.
-        for (ShareSession.Partition part : awaitChange ? List.<ShareSession.Partition>of() : partitions) {
+        for (ShareSession.Partition part :
+                awaitChange ? List.<ShareSession.Partition>of() : partitions) {
             TopicView topic = calls.topic(part.topic());
-            if (topic == null || calls.shares().nextFetchOffset(key.group(), topic, part.partition()) >= 0) {
+            if (topic == null
+                    || calls.shares().nextFetchOffset(key.group(), topic, part.partition()) >= 0) {
                 wake.run();
             }
         }

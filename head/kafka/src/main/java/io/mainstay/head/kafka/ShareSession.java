@@ -42,7 +42,9 @@ final class ShareSession {
         }
         for (ForgottenTopic topic : request.forgottenTopicsData()) {
             topic.partitions()
-                    .forEach(partition -> partitions.remove(new Partition(topic.topicId(), partition)));
+                    .forEach(
+                            partition ->
+                                    partitions.remove(new Partition(topic.topicId(), partition)));
         }
     }
 

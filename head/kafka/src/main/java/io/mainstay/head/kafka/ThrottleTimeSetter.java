@@ -31,7 +31,8 @@ final class ThrottleTimeSetter {
                             try {
                                 setter.invoke(response, throttleMs);
                             } catch (ReflectiveOperationException e) {
-                                throw new IllegalStateException("Cannot call setThrottleTimeMs on a Kafka response", e);
+                                throw new IllegalStateException(
+                                        "Cannot call setThrottleTimeMs on a Kafka response", e);
                             }
                         });
     }

@@ -1,9 +1,9 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicChangeOutcome;
 import io.mainstay.topics.api.TopicSetting;
+import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 
 import org.apache.kafka.common.Uuid;
@@ -60,7 +60,8 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
         CreateTopicsRequestData request = call.data(CreateTopicsRequestData.class);
         CreateTopicsResponseData response = new CreateTopicsResponseData();
         List<CompletableFuture<?>> pending = new ArrayList<>();
-        for (List<CreatableTopic> sameTopic : groupByTopic(request.topics(), CreatableTopic::name)) {
+        for (List<CreatableTopic> sameTopic :
+                groupByTopic(request.topics(), CreatableTopic::name)) {
             CreatableTopicResult result =
                     new CreatableTopicResult()
                             .setName(sameTopic.getFirst().name())
@@ -68,7 +69,10 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
             response.topics().add(result);
             pending.add(
                     attempt(
-                            () -> apply(toCreateChange(requireSingle(sameTopic)), request.validateOnly()),
+                            () ->
+                                    apply(
+                                            toCreateChange(requireSingle(sameTopic)),
+                                            request.validateOnly()),
                             topic -> describe(topic, result),
                             (error, message) ->
                                     result.setErrorCode(error.code()).setErrorMessage(message)));
@@ -94,7 +98,8 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
             }
             settings.put(setting.name(), setting.value());
         }
-        int partitions = topic.assignments().isEmpty() ? partitions(topic) : partitionsFromAssignment(topic);
+        int partitions =
+                topic.assignments().isEmpty() ? partitions(topic) : partitionsFromAssignment(topic);
         return new TopicChange.Create(name, partitions, settings);
     }
 
@@ -102,7 +107,9 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
         int nodes = logs.replication().nodes().size();
         int factor = topic.replicationFactor();
         int partitions =
-                topic.numPartitions() == DEFAULT ? config.defaultPartitions() : topic.numPartitions();
+                topic.numPartitions() == DEFAULT
+                        ? config.defaultPartitions()
+                        : topic.numPartitions();
         if (factor != DEFAULT && (factor < 1 || (factor > nodes && partitions > 0))) {
             throw new InvalidReplicationFactorException(
                     "Replication factor %d is invalid: the cluster has %d node(s) (allowed: 1 to %d, or -1)"
@@ -177,7 +184,9 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
             pending.add(
                     attempt(
                             () -> logs.change(toDeleteChange(requireSingle(sameTopic))),
-                            topic -> result.setName(topic.name()).setTopicId(TopicResolver.id(topic)),
+                            topic ->
+                                    result.setName(topic.name())
+                                            .setTopicId(TopicResolver.id(topic)),
                             (error, message) ->
                                     result.setErrorCode(error.code()).setErrorMessage(message)));
         }
@@ -190,7 +199,8 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
             throw new InvalidRequestException("Specify either the name or the id of a topic");
         }
         short version = (short) (byId ? FIRST_DELETE_VERSION_WITH_IDS : 0);
-        TopicView existing = topics.find(version, FIRST_DELETE_VERSION_WITH_IDS, topic.name(), topic.topicId());
+        TopicView existing =
+                topics.find(version, FIRST_DELETE_VERSION_WITH_IDS, topic.name(), topic.topicId());
         if (existing == null) {
             throw TopicResolver.notFoundError(version, FIRST_DELETE_VERSION_WITH_IDS).exception();
         }
@@ -209,7 +219,10 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
             response.results().add(result);
             pending.add(
                     attempt(
-                            () -> apply(toGrowChange(requireSingle(sameTopic)), request.validateOnly()),
+                            () ->
+                                    apply(
+                                            toGrowChange(requireSingle(sameTopic)),
+                                            request.validateOnly()),
                             _ -> {},
                             (error, message) ->
                                     result.setErrorCode(error.code()).setErrorMessage(message)));

@@ -25,12 +25,15 @@ record TopicResolver(TopicStore logs) {
 
     /// Whether a topic is internal. Clients can neither write to it nor delete it.
     static boolean isInternal(String name) {
-        return name.equals(ConsumerGroupCoordinator.TOPIC) || name.equals(TransactionCoordinator.TOPIC);
+        return name.equals(ConsumerGroupCoordinator.TOPIC)
+                || name.equals(TransactionCoordinator.TOPIC);
     }
 
     /// Returns the error for a topic that was not found.
     static Errors notFoundError(short version, int firstVersionWithIds) {
-        return version >= firstVersionWithIds ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION;
+        return version >= firstVersionWithIds
+                ? Errors.UNKNOWN_TOPIC_ID
+                : Errors.UNKNOWN_TOPIC_OR_PARTITION;
     }
 
     static Uuid id(TopicView topic) {

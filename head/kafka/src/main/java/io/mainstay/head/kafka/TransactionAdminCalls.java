@@ -3,13 +3,13 @@ package io.mainstay.head.kafka;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 
-import io.mainstay.topics.api.TopicStore;
+import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.ProducerTransactions;
-import io.mainstay.topics.api.ProducerTransactions.TransactionDescription;
 import io.mainstay.topics.api.ProducerTransactions.State;
+import io.mainstay.topics.api.ProducerTransactions.TransactionDescription;
+import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
-import io.mainstay.platform.Clock;
 
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
@@ -91,14 +91,16 @@ record TransactionAdminCalls(TopicStore logs, ProducerTransactions transactions,
         call.respond(response);
     }
 
-    private boolean matchesFilters(TransactionDescription transaction, ListTransactionsRequestData request) {
+    private boolean matchesFilters(
+            TransactionDescription transaction, ListTransactionsRequestData request) {
         List<String> states = request.stateFilters();
         List<Long> producers = request.producerIdFilters();
         return (states.isEmpty() || states.contains(stateOf(transaction)))
                 && (producers.isEmpty() || producers.contains(transaction.producer().id()))
                 && (request.durationFilter() < 0
                         || (transaction.state() != State.EMPTY
-                                && clock.wallMs() - transaction.sinceMs() > request.durationFilter()));
+                                && clock.wallMs() - transaction.sinceMs()
+                                        > request.durationFilter()));
     }
 
     void describe(KafkaCall call) {
@@ -130,7 +132,8 @@ record TransactionAdminCalls(TopicStore logs, ProducerTransactions transactions,
                         .setTransactionalId(transaction.name())
                         .setTransactionState(stateOf(transaction))
                         .setTransactionTimeoutMs(transaction.timeoutMs())
-                        .setTransactionStartTimeMs(transaction.state() == State.EMPTY ? -1 : transaction.sinceMs())
+                        .setTransactionStartTimeMs(
+                                transaction.state() == State.EMPTY ? -1 : transaction.sinceMs())
                         .setProducerId(transaction.producer().id())
                         .setProducerEpoch(transaction.producer().epoch());
         for (long partition : transaction.partitions()) {
@@ -140,7 +143,9 @@ record TransactionAdminCalls(TopicStore logs, ProducerTransactions transactions,
                 add(state, topic.name(), TopicView.indexOf(partition));
             }
         }
-        transaction.groups().forEach(partition -> add(state, ConsumerGroupCoordinator.TOPIC, partition));
+        transaction
+                .groups()
+                .forEach(partition -> add(state, ConsumerGroupCoordinator.TOPIC, partition));
         return state;
     }
 

@@ -27,10 +27,12 @@ record UnauthorizedTopicFilter(KafkaCall call, KafkaPermissions permissions) {
             "The group is assigned topics that this user may not describe";
 
     /// Wraps the handler of a request whose response names topics.
-    static BiConsumer<KafkaCall, KafkaPermissions> wrap(BiConsumer<KafkaCall, KafkaPermissions> handler) {
+    static BiConsumer<KafkaCall, KafkaPermissions> wrap(
+            BiConsumer<KafkaCall, KafkaPermissions> handler) {
         return (call, permissions) ->
                 handler.accept(
-                        KafkaAclAuthorizer.withResponseFilter(call, new UnauthorizedTopicFilter(call, permissions)::filter),
+                        KafkaAclAuthorizer.withResponseFilter(
+                                call, new UnauthorizedTopicFilter(call, permissions)::filter),
                         permissions);
     }
 

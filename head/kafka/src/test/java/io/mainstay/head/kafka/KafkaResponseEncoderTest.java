@@ -73,7 +73,8 @@ class KafkaResponseEncoderTest {
                             new PartitionData()
                                     .setPartitionIndex(i)
                                     .setHighWatermark(i)
-                                    .setRecords(new KafkaResponseEncoder.RecordsRef(split(records))));
+                                    .setRecords(
+                                            new KafkaResponseEncoder.RecordsRef(split(records))));
         }
         FetchResponseData message = new FetchResponseData();
         message.responses().add(topic);

@@ -2,9 +2,9 @@ package io.mainstay.head.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
+import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.kafka.KafkaListenerConfig.Authentication;
 
@@ -19,7 +19,8 @@ import java.util.SplittableRandom;
 
 class ListenerSettingsTest {
 
-    private static final TlsKeyFiles NODE_KEYS = new TlsKeyFiles(Path.of("node.pem"), Path.of("node.key"));
+    private static final TlsKeyFiles NODE_KEYS =
+            new TlsKeyFiles(Path.of("node.pem"), Path.of("node.key"));
 
     /// @param given settings as `key=value`
     private static ListenerSettings read(String... given) {
@@ -52,7 +53,8 @@ class ListenerSettingsTest {
         assertThat(read.listeners())
                 .extracting(KafkaListenerConfig::advertised)
                 .containsExactly(
-                        new AdvertisedAddress("shop", 19_092), new AdvertisedAddress("secure.shop", 443));
+                        new AdvertisedAddress("shop", 19_092),
+                        new AdvertisedAddress("secure.shop", 443));
     }
 
     @Test

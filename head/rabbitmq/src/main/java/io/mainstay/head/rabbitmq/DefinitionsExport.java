@@ -30,14 +30,18 @@ final class DefinitionsExport {
         Collection<VhostView> vhosts = services.view().vhosts();
         Map<String, @Nullable Object> all = new LinkedHashMap<>();
         putVersion(all, services);
-        all.put("users", access.users().stream().map(u -> RabbitUserCalls.toJson(u, services)).toList());
+        all.put(
+                "users",
+                access.users().stream().map(u -> RabbitUserCalls.toJson(u, services)).toList());
         all.put("vhosts", vhosts.stream().map(DefinitionsExport::vhost).toList());
         all.put(
                 "permissions",
                 services.view().permissions().stream().map(RabbitJsonViews::permission).toList());
         all.put(
                 "topic_permissions",
-                services.view().topicPermissions().stream().map(RabbitJsonViews::topicPermission).toList());
+                services.view().topicPermissions().stream()
+                        .map(RabbitJsonViews::topicPermission)
+                        .toList());
         all.put("parameters", parameters(vhosts));
         all.put("global_parameters", RabbitParameterCalls.globals(services));
         putVhostContents(all, vhosts, true);
@@ -79,7 +83,9 @@ final class DefinitionsExport {
         for (VhostView vhost : vhosts) {
             vhost.policies().stream()
                     .filter(policy -> !policy.operator())
-                    .forEach(policy -> policies.add(without(RabbitJsonViews.policy(policy), hidden)));
+                    .forEach(
+                            policy ->
+                                    policies.add(without(RabbitJsonViews.policy(policy), hidden)));
             vhost.queues().stream()
                     .filter(DefinitionsExport::isExported)
                     .forEach(queue -> queues.add(without(queue(queue), hidden)));

@@ -66,7 +66,8 @@ final class DefinitionsImport {
 
     /// @param work completes with an error message, or an empty string on success
     /// @param runsFirst whether the item must precede the others in its section
-    private record Item(String description, boolean runsFirst, Supplier<CompletableFuture<String>> work) {
+    private record Item(
+            String description, boolean runsFirst, Supplier<CompletableFuture<String>> work) {
         Item(String description, Supplier<CompletableFuture<String>> work) {
             this(description, false, work);
         }
@@ -99,7 +100,10 @@ final class DefinitionsImport {
     /// @param targetVhost the virtual host to import everything into, or `null` to use each item's
     ///     own
     private DefinitionsImport(
-            ManagementServices services, ManagementUser caller, Executor loop, @Nullable String targetVhost) {
+            ManagementServices services,
+            ManagementUser caller,
+            Executor loop,
+            @Nullable String targetVhost) {
         this.services = services;
         this.caller = caller;
         this.loop = loop;
@@ -109,7 +113,11 @@ final class DefinitionsImport {
     /// @param loop runs the asynchronous steps
     /// @throws ManagementApiException if the file is malformed; nothing is changed then
     static CompletableFuture<Result> run(
-            ManagementServices services, ManagementUser caller, Executor loop, RabbitJsonBody body, @Nullable String targetVhost)
+            ManagementServices services,
+            ManagementUser caller,
+            Executor loop,
+            RabbitJsonBody body,
+            @Nullable String targetVhost)
             throws ManagementApiException {
         DefinitionsImport work = new DefinitionsImport(services, caller, loop, targetVhost);
         work.parse(body);
@@ -146,7 +154,8 @@ final class DefinitionsImport {
         }
     }
 
-    private List<Item> parseSection(RabbitJsonBody body, String name, ItemParser parser) throws ManagementApiException {
+    private List<Item> parseSection(RabbitJsonBody body, String name, ItemParser parser)
+            throws ManagementApiException {
         JsonNode list = body.node(name);
         knownSections.add(name);
         List<Item> items = new ArrayList<>();
@@ -219,7 +228,10 @@ final class DefinitionsImport {
             notes.add("tracing of virtual host " + name + " is not supported");
         }
         if (RabbitVhostJson.isProtected(item)) {
-            notes.add("virtual host " + name + " is not protected from deletion: the feature is not supported");
+            notes.add(
+                    "virtual host "
+                            + name
+                            + " is not protected from deletion: the feature is not supported");
         }
         List<TopologyChange> changes = new ArrayList<>();
         changes.add(new TopologyChange.PutVhost(name, profile));
@@ -302,7 +314,10 @@ final class DefinitionsImport {
         JsonNode value = item.node("value");
         if ((component.equals(RabbitParameterCalls.OPERATOR_POLICY) || component.equals("policy"))
                 && value instanceof ObjectNode object) {
-            return parsePolicy(item, new RabbitJsonBody(object), component.equals(RabbitParameterCalls.OPERATOR_POLICY));
+            return parsePolicy(
+                    item,
+                    new RabbitJsonBody(object),
+                    component.equals(RabbitParameterCalls.OPERATOR_POLICY));
         }
         if (component.equals(RabbitParameterCalls.VHOST_LIMITS)) {
             String vhost = vhostOf(item);
@@ -315,7 +330,8 @@ final class DefinitionsImport {
         return null;
     }
 
-    private Item parsePolicy(RabbitJsonBody item, RabbitJsonBody value, boolean operator) throws ManagementApiException {
+    private Item parsePolicy(RabbitJsonBody item, RabbitJsonBody value, boolean operator)
+            throws ManagementApiException {
         String vhost = vhostOf(item);
         String name = item.requiredString("name");
         return changeItem(
@@ -350,7 +366,9 @@ final class DefinitionsImport {
                     if (!existing.type().equals(declared.type())
                             || existing.durable() != declared.durable()
                             || !argumentsEqual(existing.arguments(), declared.arguments())) {
-                        notes.add(description + " already exists with different properties and was left unchanged");
+                        notes.add(
+                                description
+                                        + " already exists with different properties and was left unchanged");
                     }
                     return success();
                 });
@@ -363,7 +381,8 @@ final class DefinitionsImport {
         boolean durable = item.bool("durable", true);
         boolean autoDelete = item.bool("auto_delete", false);
         Object type = arguments.get(QUEUE_TYPE);
-        String typeName = type instanceof String declaredType ? declaredType : item.string("type", "");
+        String typeName =
+                type instanceof String declaredType ? declaredType : item.string("type", "");
         String description = "queue %s in vhost %s".formatted(name, vhost);
         return new Item(
                 description,
@@ -377,13 +396,20 @@ final class DefinitionsImport {
                         boolean keepArguments =
                                 type != null
                                         || typeName.isEmpty()
-                                        || VhostProfile.of(vhostView).defaultTypeFor(declaration) == RabbitVhostJson.parseQueueType(typeName);
-                        return applyChange(keepArguments ? declaration : declaration.with(QUEUE_TYPE, typeName));
+                                        || VhostProfile.of(vhostView).defaultTypeFor(declaration)
+                                                == RabbitVhostJson.parseQueueType(typeName);
+                        return applyChange(
+                                keepArguments
+                                        ? declaration
+                                        : declaration.with(QUEUE_TYPE, typeName));
                     }
                     if (existing.durable() != durable
-                            || !typeName.isEmpty() && RabbitVhostJson.parseQueueType(typeName) != existing.type()
+                            || !typeName.isEmpty()
+                                    && RabbitVhostJson.parseQueueType(typeName) != existing.type()
                             || !argumentsEqual(existing.arguments(), arguments)) {
-                        notes.add(description + " already exists with different properties and was left unchanged");
+                        notes.add(
+                                description
+                                        + " already exists with different properties and was left unchanged");
                     }
                     return success();
                 });
@@ -457,7 +483,8 @@ final class DefinitionsImport {
             if (item == null) {
                 return CompletableFuture.completedFuture(null);
             }
-            CompletableFuture<Void> done = item.work().get().thenAccept(error -> recordFailure(item, error));
+            CompletableFuture<Void> done =
+                    item.work().get().thenAccept(error -> recordFailure(item, error));
             if (!done.isDone()) {
                 return done.thenComposeAsync(ignored -> runWorker(waiting), loop);
             }

@@ -37,7 +37,8 @@ final class FieldTableJson {
         return fields(table, null);
     }
 
-    private static Map<String, @Nullable Object> fields(FieldTable table, @Nullable String voidValue) {
+    private static Map<String, @Nullable Object> fields(
+            FieldTable table, @Nullable String voidValue) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         table.values().forEach((name, value) -> fields.put(name, toJson(value, voidValue)));
         return fields;
@@ -80,9 +81,11 @@ final class FieldTableJson {
         return new FieldTable(values);
     }
 
-    private static Object value(String name, JsonNode value, int depth) throws ManagementApiException {
+    private static Object value(String name, JsonNode value, int depth)
+            throws ManagementApiException {
         if (depth > MAX_DEPTH) {
-            throw ManagementApiException.badRequest("field %s is nested more than %d levels deep".formatted(name, MAX_DEPTH));
+            throw ManagementApiException.badRequest(
+                    "field %s is nested more than %d levels deep".formatted(name, MAX_DEPTH));
         }
         return switch (value.getNodeType()) {
             case STRING -> value.stringValue();
@@ -102,7 +105,8 @@ final class FieldTableJson {
                 yield List.copyOf(items);
             }
             case NULL -> FieldValue.Void.VOID;
-            case BINARY, MISSING, POJO -> throw RabbitJsonBody.invalidField(name, value, "a JSON value");
+            case BINARY, MISSING, POJO ->
+                    throw RabbitJsonBody.invalidField(name, value, "a JSON value");
         };
     }
 }

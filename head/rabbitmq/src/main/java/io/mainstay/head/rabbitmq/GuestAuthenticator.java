@@ -2,10 +2,10 @@ package io.mainstay.head.rabbitmq;
 
 import io.mainstay.access.api.AccessLimits;
 import io.mainstay.access.api.Role;
-import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.AuthCredentials;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.base.AuthResult;
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.ClientPrincipal;
 
 import java.util.function.Consumer;
 

@@ -63,7 +63,8 @@ final class GuestUserBootstrap {
         }
     }
 
-    private static CompletableFuture<TopologyOutcome> grantGuestPermission(ManagementServices services) {
+    private static CompletableFuture<TopologyOutcome> grantGuestPermission(
+            ManagementServices services) {
         TopologyView view = services.view();
         return view.vhost(DEFAULT_VHOST) == null
                         || view.permission(AccessLimits.GUEST, DEFAULT_VHOST) != null

@@ -28,7 +28,11 @@ final class ManagementPermissionChecks {
         if (view != null && view.routing() == ExchangeView.Routing.TOPIC) {
             request.caller()
                     .checkTopicPermission(
-                            request.view(), request.pathParam(ManagementRoute.VHOST), exchange, operation, key);
+                            request.view(),
+                            request.pathParam(ManagementRoute.VHOST),
+                            exchange,
+                            operation,
+                            key);
         }
     }
 

@@ -13,7 +13,9 @@ import java.util.regex.Pattern;
 ///
 /// @param path a segment in braces matches any single segment; `{vhost}` must name an existing
 ///     virtual host that the caller may view (or modify, for a write)
-record ManagementRoute(HttpMethod method, String path, RequiredUserTag requiredTag, RouteHandler handler) implements HttpRoute {
+record ManagementRoute(
+        HttpMethod method, String path, RequiredUserTag requiredTag, RouteHandler handler)
+        implements HttpRoute {
 
     static final String VHOST = "vhost";
 
@@ -56,7 +58,8 @@ record ManagementRoute(HttpMethod method, String path, RequiredUserTag requiredT
 
     @Override
     public boolean acceptsMethod(HttpMethod requested) {
-        return requested.equals(method) || (requested == HttpMethod.HEAD && method == HttpMethod.GET);
+        return requested.equals(method)
+                || (requested == HttpMethod.HEAD && method == HttpMethod.GET);
     }
 
     /// Whether the route manages permissions. These routes are for administrators, apply to any

@@ -71,10 +71,13 @@ final class MessagePropertiesJson {
     }
 
     private static MessageProperties withProperty(
-            MessageProperties properties, Property property, RabbitJsonBody body) throws ManagementApiException {
+            MessageProperties properties, Property property, RabbitJsonBody body)
+            throws ManagementApiException {
         String name = property.apiName();
         return switch (property.encoding()) {
-            case TEXT -> properties.withText(property, checkShortString(name, body.requiredString(name)));
+            case TEXT ->
+                    properties.withText(
+                            property, checkShortString(name, body.requiredString(name)));
             case TABLE -> {
                 FieldTable headers = body.table(name);
                 yield properties.withHeaders(headers);

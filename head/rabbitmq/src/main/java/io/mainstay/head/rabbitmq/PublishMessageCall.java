@@ -71,7 +71,8 @@ final class PublishMessageCall {
         request.services()
                 .messaging()
                 .traffic()
-                .recordPublish(exchange.vhost(), exchange.name(), message.bodyBytes(), targets.size());
+                .recordPublish(
+                        exchange.vhost(), exchange.name(), message.bodyBytes(), targets.size());
         if (targets.isEmpty()) {
             request.respond(200, Map.of("routed", false));
         } else {
@@ -108,7 +109,8 @@ final class PublishMessageCall {
         }
     }
 
-    private static ComposedMessage parseMessage(RabbitRequest request, ExchangeView exchange, RabbitJsonBody body)
+    private static ComposedMessage parseMessage(
+            RabbitRequest request, ExchangeView exchange, RabbitJsonBody body)
             throws ManagementApiException {
         MessageProperties properties = MessagePropertiesJson.fromJson(body.node("properties"));
         String user = properties.userId();
@@ -133,7 +135,8 @@ final class PublishMessageCall {
         PublishId id = publishId(properties);
         return new ComposedMessage(
                 exchange.name(),
-                MessagePropertiesJson.checkShortString("routing_key", body.requiredString("routing_key")),
+                MessagePropertiesJson.checkShortString(
+                        "routing_key", body.requiredString("routing_key")),
                 id == null
                         ? properties
                         : properties.withHeaders(PublishId.stripHeaders(properties.headers())),

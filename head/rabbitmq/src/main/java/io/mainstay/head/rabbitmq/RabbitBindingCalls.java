@@ -29,8 +29,12 @@ final class RabbitBindingCalls {
 
     static List<ManagementRoute> routes() {
         List<ManagementRoute> routes = new ArrayList<>();
-        routes.add(ManagementRoute.get(BINDINGS, RequiredUserTag.MANAGEMENT, RabbitBindingCalls::list));
-        routes.add(ManagementRoute.get(VHOST_PATH, RequiredUserTag.MANAGEMENT, RabbitBindingCalls::list));
+        routes.add(
+                ManagementRoute.get(
+                        BINDINGS, RequiredUserTag.MANAGEMENT, RabbitBindingCalls::list));
+        routes.add(
+                ManagementRoute.get(
+                        VHOST_PATH, RequiredUserTag.MANAGEMENT, RabbitBindingCalls::list));
         for (boolean toExchange : new boolean[] {false, true}) {
             String between = toExchange ? TO_EXCHANGE : TO_QUEUE;
             String one = between + "/{properties}";
@@ -38,14 +42,27 @@ final class RabbitBindingCalls {
                     ManagementRoute.get(
                             between,
                             RequiredUserTag.MANAGEMENT,
-                            request -> request.respondList(toJson(bindingsBetween(request, toExchange)))));
-            routes.add(ManagementRoute.post(between, RequiredUserTag.MANAGEMENT, request -> bind(request, toExchange)));
+                            request ->
+                                    request.respondList(
+                                            toJson(bindingsBetween(request, toExchange)))));
+            routes.add(
+                    ManagementRoute.post(
+                            between,
+                            RequiredUserTag.MANAGEMENT,
+                            request -> bind(request, toExchange)));
             routes.add(
                     ManagementRoute.get(
                             one,
                             RequiredUserTag.MANAGEMENT,
-                            request -> request.respondItem(RabbitJsonViews.binding(findBinding(request, toExchange)))));
-            routes.add(ManagementRoute.delete(one, RequiredUserTag.MANAGEMENT, request -> unbind(request, toExchange)));
+                            request ->
+                                    request.respondItem(
+                                            RabbitJsonViews.binding(
+                                                    findBinding(request, toExchange)))));
+            routes.add(
+                    ManagementRoute.delete(
+                            one,
+                            RequiredUserTag.MANAGEMENT,
+                            request -> unbind(request, toExchange)));
         }
         return routes;
     }
@@ -99,7 +116,8 @@ final class RabbitBindingCalls {
         throw ManagementApiException.notFound();
     }
 
-    private static void bind(RabbitRequest request, boolean toExchange) throws ManagementApiException {
+    private static void bind(RabbitRequest request, boolean toExchange)
+            throws ManagementApiException {
         String source = RabbitExchangeCalls.nameFromPath(request.pathParam("exchange"));
         String part = request.pathParam("destination");
         String destination = toExchange ? RabbitExchangeCalls.nameFromPath(part) : part;
@@ -143,11 +161,13 @@ final class RabbitBindingCalls {
         return URLEncoder.encode(part, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    private static void unbind(RabbitRequest request, boolean toExchange) throws ManagementApiException {
+    private static void unbind(RabbitRequest request, boolean toExchange)
+            throws ManagementApiException {
         BindingView binding = findBinding(request, toExchange);
         request.checkPermission(Operation.WRITE, binding.destination());
         request.checkPermission(Operation.READ, binding.source());
-        ManagementPermissionChecks.checkTopic(request, binding.source(), Operation.READ, binding.routingKey());
+        ManagementPermissionChecks.checkTopic(
+                request, binding.source(), Operation.READ, binding.routingKey());
         request.changeTopology(
                 new TopologyChange.Unbind(
                         binding.vhost(),

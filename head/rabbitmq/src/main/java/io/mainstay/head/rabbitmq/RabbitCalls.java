@@ -3,8 +3,8 @@ package io.mainstay.head.rabbitmq;
 import io.mainstay.access.api.UserTags;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.ClientPrincipal;
-import io.mainstay.head.web.HttpAuthGate;
 import io.mainstay.head.web.HostHeaderCheck;
+import io.mainstay.head.web.HttpAuthGate;
 import io.mainstay.head.web.PathSegments;
 import io.mainstay.head.web.RouteTable;
 import io.mainstay.head.web.RouteTable.Match;
@@ -37,7 +37,8 @@ final class RabbitCalls implements Handler<HttpServerRequest> {
     RabbitCalls(ManagementServices services, Authenticator authenticator) {
         this.services = services;
         this.gate = new HttpAuthGate(new GuestAuthenticator(authenticator), RabbitCalls::challenge);
-        this.hosts = HostHeaderCheck.of(services.config().web().host(), services.config().loopback());
+        this.hosts =
+                HostHeaderCheck.of(services.config().web().host(), services.config().loopback());
         this.scheme = services.config().web().isTls() ? "https://" : "http://";
     }
 
@@ -81,7 +82,8 @@ final class RabbitCalls implements Handler<HttpServerRequest> {
                     .putHeader("Location", services.adminUrl().get())
                     .end();
         } else {
-            gate.authenticate(request, principal -> dispatch(request, toManagementUser(principal), segments));
+            gate.authenticate(
+                    request, principal -> dispatch(request, toManagementUser(principal), segments));
         }
     }
 
@@ -123,11 +125,13 @@ final class RabbitCalls implements Handler<HttpServerRequest> {
             }
             rejectUnmatched(request, segments);
         } catch (ManagementApiException rejected) {
-            RabbitJsonResponses.sendError(request, rejected.status(), rejected.error(), rejected.reason());
+            RabbitJsonResponses.sendError(
+                    request, rejected.status(), rejected.error(), rejected.reason());
         }
     }
 
-    private void authorize(ManagementRoute route, ManagementUser caller, Map<String, String> pathParams)
+    private void authorize(
+            ManagementRoute route, ManagementUser caller, Map<String, String> pathParams)
             throws ManagementApiException {
         if (!route.requiredTag().isMetBy(caller)) {
             throw ManagementApiException.notAuthorised(route.requiredTag().denialMessage(caller));
@@ -140,12 +144,16 @@ final class RabbitCalls implements Handler<HttpServerRequest> {
         if (view.vhost(vhost) == null) {
             throw ManagementApiException.notFound("vhost_not_found");
         }
-        if (!(route.isRead() ? caller.canViewVhost(view, vhost) : caller.canModifyVhost(view, vhost))) {
-            throw ManagementApiException.notAuthorised("User not authorised to access virtual host");
+        if (!(route.isRead()
+                ? caller.canViewVhost(view, vhost)
+                : caller.canModifyVhost(view, vhost))) {
+            throw ManagementApiException.notAuthorised(
+                    "User not authorised to access virtual host");
         }
     }
 
-    private void rejectUnmatched(HttpServerRequest request, List<String> segments) throws ManagementApiException {
+    private void rejectUnmatched(HttpServerRequest request, List<String> segments)
+            throws ManagementApiException {
         String methods = routes.allowedMethods(segments);
         if (methods.isEmpty()) {
             throw ManagementApiException.notFound();

@@ -25,7 +25,8 @@ final class RabbitConnectionCalls {
 
     /// Handles a request, given the connections that the caller may see.
     private interface ConnectionsHandler {
-        void run(RabbitRequest request, List<ClientConnection> visible) throws ManagementApiException;
+        void run(RabbitRequest request, List<ClientConnection> visible)
+                throws ManagementApiException;
     }
 
     private static ManagementRoute.RouteHandler withConnections(ConnectionsHandler handler) {
@@ -37,7 +38,10 @@ final class RabbitConnectionCalls {
 
     static List<ManagementRoute> routes() {
         return List.of(
-                ManagementRoute.get("/api/connections", RequiredUserTag.MANAGEMENT, withConnections(RabbitConnectionCalls::listConnections)),
+                ManagementRoute.get(
+                        "/api/connections",
+                        RequiredUserTag.MANAGEMENT,
+                        withConnections(RabbitConnectionCalls::listConnections)),
                 ManagementRoute.get(
                         "/api/vhosts/{vhost}/connections",
                         RequiredUserTag.MANAGEMENT,
@@ -62,15 +66,26 @@ final class RabbitConnectionCalls {
                         "/api/connections/{connection}/channels",
                         RequiredUserTag.MANAGEMENT,
                         withConnections(RabbitConnectionCalls::listConnectionChannels)),
-                ManagementRoute.get("/api/channels", RequiredUserTag.MANAGEMENT, withConnections(RabbitConnectionCalls::listChannels)),
+                ManagementRoute.get(
+                        "/api/channels",
+                        RequiredUserTag.MANAGEMENT,
+                        withConnections(RabbitConnectionCalls::listChannels)),
                 ManagementRoute.get(
                         "/api/vhosts/{vhost}/channels",
                         RequiredUserTag.MANAGEMENT,
                         withConnections(RabbitConnectionCalls::listChannels)),
-                ManagementRoute.get("/api/channels/{channel}", RequiredUserTag.MANAGEMENT, withConnections(RabbitConnectionCalls::showChannel)),
-                ManagementRoute.get("/api/consumers", RequiredUserTag.MANAGEMENT, withConnections(RabbitConnectionCalls::consumers)),
                 ManagementRoute.get(
-                        "/api/consumers/{vhost}", RequiredUserTag.MANAGEMENT, withConnections(RabbitConnectionCalls::consumers)));
+                        "/api/channels/{channel}",
+                        RequiredUserTag.MANAGEMENT,
+                        withConnections(RabbitConnectionCalls::showChannel)),
+                ManagementRoute.get(
+                        "/api/consumers",
+                        RequiredUserTag.MANAGEMENT,
+                        withConnections(RabbitConnectionCalls::consumers)),
+                ManagementRoute.get(
+                        "/api/consumers/{vhost}",
+                        RequiredUserTag.MANAGEMENT,
+                        withConnections(RabbitConnectionCalls::consumers)));
     }
 
     /// Returns the connections that the caller may see, restricted to the virtual host in the path
@@ -119,7 +134,8 @@ final class RabbitConnectionCalls {
 
     private static void listUserConnections(RabbitRequest request, List<ClientConnection> visible)
             throws ManagementApiException {
-        request.respondList(filterByUser(request, visible).stream().map(c -> toJson(request, c)).toList());
+        request.respondList(
+                filterByUser(request, visible).stream().map(c -> toJson(request, c)).toList());
     }
 
     private static void closeUserConnections(RabbitRequest request, List<ClientConnection> visible)
@@ -160,15 +176,16 @@ final class RabbitConnectionCalls {
         }
         String given = request.http().getHeader("X-Reason");
         String reason = given == null || given.isBlank() ? DEFAULT_REASON : given;
-        RabbitAuditLog.log(request.caller(), "closing connection " + connection.info().name(), reason);
+        RabbitAuditLog.log(
+                request.caller(), "closing connection " + connection.info().name(), reason);
         connection.close(
                 reason.length() <= MAX_REASON_LENGTH
                         ? reason
                         : reason.substring(0, MAX_REASON_LENGTH));
     }
 
-    private static void listConnectionChannels(RabbitRequest request, List<ClientConnection> visible)
-            throws ManagementApiException {
+    private static void listConnectionChannels(
+            RabbitRequest request, List<ClientConnection> visible) throws ManagementApiException {
         request.respondList(channelsToJson(request, List.of(findConnection(request, visible))));
     }
 
@@ -241,7 +258,9 @@ final class RabbitConnectionCalls {
     /// Returns 0 if there is no timeout, because `rabbitmqadmin` accepts only a number here.
     private static long consumerTimeoutMs(RabbitRequest request, @Nullable QueueView queue) {
         long queueTimeoutMs = queue == null ? -1 : queue.settings().consumerTimeoutMs();
-        return queueTimeoutMs < 0 ? request.services().config().consumerTimeoutMs() : queueTimeoutMs;
+        return queueTimeoutMs < 0
+                ? request.services().config().consumerTimeoutMs()
+                : queueTimeoutMs;
     }
 
     private static void consumers(RabbitRequest request, List<ClientConnection> visible)

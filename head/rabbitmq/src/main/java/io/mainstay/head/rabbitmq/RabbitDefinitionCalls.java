@@ -22,19 +22,26 @@ final class RabbitDefinitionCalls {
                 ManagementRoute.get(
                         ALL,
                         RequiredUserTag.ADMINISTRATOR,
-                        request -> download(request, DefinitionsExport.exportAll(request.services()))),
+                        request ->
+                                download(request, DefinitionsExport.exportAll(request.services()))),
                 ManagementRoute.get(
                         VHOST_PATH,
                         RequiredUserTag.ADMINISTRATOR,
                         request ->
                                 download(
                                         request,
-                                        DefinitionsExport.exportVhost(request.vhost(), request.services()))),
-                ManagementRoute.post(ALL, RequiredUserTag.ADMINISTRATOR, request -> importDefinitions(request, null)),
+                                        DefinitionsExport.exportVhost(
+                                                request.vhost(), request.services()))),
+                ManagementRoute.post(
+                        ALL,
+                        RequiredUserTag.ADMINISTRATOR,
+                        request -> importDefinitions(request, null)),
                 ManagementRoute.post(
                         VHOST_PATH,
                         RequiredUserTag.ADMINISTRATOR,
-                        request -> importDefinitions(request, request.pathParam(ManagementRoute.VHOST))));
+                        request ->
+                                importDefinitions(
+                                        request, request.pathParam(ManagementRoute.VHOST))));
     }
 
     private static void download(RabbitRequest request, Map<String, @Nullable Object> definitions)

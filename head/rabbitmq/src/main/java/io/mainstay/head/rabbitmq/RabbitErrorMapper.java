@@ -23,8 +23,10 @@ final class RabbitErrorMapper {
         return switch (reason) {
             case NOT_FOUND -> ManagementApiException.notFound(message);
             case PRECONDITION_FAILED, COMMAND_INVALID -> ManagementApiException.badRequest(message);
-            case ACCESS_REFUSED -> ManagementApiException.notAuthorised("Access refused: " + message);
-            case RESOURCE_LOCKED -> ManagementApiException.badRequest("405 RESOURCE_LOCKED - " + message);
+            case ACCESS_REFUSED ->
+                    ManagementApiException.notAuthorised("Access refused: " + message);
+            case RESOURCE_LOCKED ->
+                    ManagementApiException.badRequest("405 RESOURCE_LOCKED - " + message);
             case INACCESSIBLE, UNAVAILABLE -> ManagementApiException.unavailable(message);
         };
     }

@@ -27,13 +27,24 @@ final class RabbitExchangeCalls {
 
     static List<ManagementRoute> routes() {
         return List.of(
-                ManagementRoute.get(EXCHANGES, RequiredUserTag.MANAGEMENT, RabbitExchangeCalls::list),
-                ManagementRoute.get(VHOST_PATH, RequiredUserTag.MANAGEMENT, RabbitExchangeCalls::list),
-                ManagementRoute.get(EXCHANGE, RequiredUserTag.MANAGEMENT, RabbitExchangeCalls::show),
-                ManagementRoute.put(EXCHANGE, RequiredUserTag.MANAGEMENT, RabbitExchangeCalls::declare),
-                ManagementRoute.delete(EXCHANGE, RequiredUserTag.MANAGEMENT, RabbitExchangeCalls::delete),
-                ManagementRoute.get(EXCHANGE + "/bindings/source", RequiredUserTag.MANAGEMENT, RabbitExchangeCalls::sourceBindings),
-                ManagementRoute.get(EXCHANGE + "/bindings/destination", RequiredUserTag.MANAGEMENT, RabbitExchangeCalls::destinationBindings));
+                ManagementRoute.get(
+                        EXCHANGES, RequiredUserTag.MANAGEMENT, RabbitExchangeCalls::list),
+                ManagementRoute.get(
+                        VHOST_PATH, RequiredUserTag.MANAGEMENT, RabbitExchangeCalls::list),
+                ManagementRoute.get(
+                        EXCHANGE, RequiredUserTag.MANAGEMENT, RabbitExchangeCalls::show),
+                ManagementRoute.put(
+                        EXCHANGE, RequiredUserTag.MANAGEMENT, RabbitExchangeCalls::declare),
+                ManagementRoute.delete(
+                        EXCHANGE, RequiredUserTag.MANAGEMENT, RabbitExchangeCalls::delete),
+                ManagementRoute.get(
+                        EXCHANGE + "/bindings/source",
+                        RequiredUserTag.MANAGEMENT,
+                        RabbitExchangeCalls::sourceBindings),
+                ManagementRoute.get(
+                        EXCHANGE + "/bindings/destination",
+                        RequiredUserTag.MANAGEMENT,
+                        RabbitExchangeCalls::destinationBindings));
     }
 
     /// Converts a path segment to an exchange name.
@@ -43,7 +54,8 @@ final class RabbitExchangeCalls {
 
     /// Returns the exchange named in the path.
     static ExchangeView requireExchange(RabbitRequest request) throws ManagementApiException {
-        ExchangeView exchange = request.vhost().exchange(nameFromPath(request.pathParam("exchange")));
+        ExchangeView exchange =
+                request.vhost().exchange(nameFromPath(request.pathParam("exchange")));
         if (exchange == null) {
             throw ManagementApiException.notFound();
         }
@@ -54,7 +66,8 @@ final class RabbitExchangeCalls {
         ManagementServices services = request.services();
         List<Map<String, @Nullable Object>> items = new ArrayList<>();
         for (VhostView vhost : request.requestedVhosts()) {
-            vhost.exchanges().forEach(exchange -> items.add(RabbitJsonViews.exchange(exchange, services)));
+            vhost.exchanges()
+                    .forEach(exchange -> items.add(RabbitJsonViews.exchange(exchange, services)));
         }
         request.respondList(items);
     }
@@ -100,12 +113,14 @@ final class RabbitExchangeCalls {
 
     private static void sourceBindings(RabbitRequest request) throws ManagementApiException {
         ExchangeView exchange = requireExchange(request);
-        request.respondList(RabbitBindingCalls.toJson(sourceBindings(request.vhost(), exchange.name())));
+        request.respondList(
+                RabbitBindingCalls.toJson(sourceBindings(request.vhost(), exchange.name())));
     }
 
     private static void destinationBindings(RabbitRequest request) throws ManagementApiException {
         ExchangeView exchange = requireExchange(request);
-        request.respondList(RabbitBindingCalls.toJson(request.vhost().bindingsTo(exchange.name(), true)));
+        request.respondList(
+                RabbitBindingCalls.toJson(request.vhost().bindingsTo(exchange.name(), true)));
     }
 
     /// Includes the implicit bindings of the default exchange, which are not stored.

@@ -33,7 +33,8 @@ final class RabbitFeatureFlagCalls {
     private record DeprecatedFeature(String name, String description) {}
 
     private static final DeprecatedFeature GLOBAL_QOS =
-            new DeprecatedFeature("global_qos", "basic.qos with global=true; remains supported in Mainstay");
+            new DeprecatedFeature(
+                    "global_qos", "basic.qos with global=true; remains supported in Mainstay");
     private static final DeprecatedFeature TRANSIENT =
             new DeprecatedFeature(
                     "transient_nonexcl_queues",
@@ -43,7 +44,10 @@ final class RabbitFeatureFlagCalls {
 
     static List<ManagementRoute> routes() {
         return List.of(
-                ManagementRoute.get("/api/feature-flags", RequiredUserTag.MANAGEMENT, RabbitFeatureFlagCalls::listFlags),
+                ManagementRoute.get(
+                        "/api/feature-flags",
+                        RequiredUserTag.MANAGEMENT,
+                        RabbitFeatureFlagCalls::listFlags),
                 ManagementRoute.put(
                         "/api/feature-flags/{feature}/enable",
                         RequiredUserTag.ADMINISTRATOR,
@@ -52,7 +56,10 @@ final class RabbitFeatureFlagCalls {
                         "/api/deprecated-features",
                         RequiredUserTag.MANAGEMENT,
                         r -> listDeprecated(r, List.of(GLOBAL_QOS, TRANSIENT))),
-                ManagementRoute.get("/api/deprecated-features/used", RequiredUserTag.MANAGEMENT, RabbitFeatureFlagCalls::listUsedDeprecated));
+                ManagementRoute.get(
+                        "/api/deprecated-features/used",
+                        RequiredUserTag.MANAGEMENT,
+                        RabbitFeatureFlagCalls::listUsedDeprecated));
     }
 
     private static void listFlags(RabbitRequest request) throws ManagementApiException {

@@ -23,7 +23,8 @@ final class RabbitGlobalMetrics {
 
     private static final List<PublishMetric> PUBLISH_METRICS =
             List.of(
-                    new PublishMetric("received", Counter.RECEIVED, "Messages received from publishers"),
+                    new PublishMetric(
+                            "received", Counter.RECEIVED, "Messages received from publishers"),
                     new PublishMetric(
                             "received_confirm",
                             Counter.RECEIVED_CONFIRM,
@@ -40,7 +41,8 @@ final class RabbitGlobalMetrics {
                             "unroutable_returned",
                             Counter.RETURNED,
                             "Unroutable messages that were returned to publishers"),
-                    new PublishMetric("confirmed", Counter.CONFIRMED, "Messages confirmed to publishers"));
+                    new PublishMetric(
+                            "confirmed", Counter.CONFIRMED, "Messages confirmed to publishers"));
 
     private static final List<DeliveryMetric> DELIVERY_METRICS =
             List.of(

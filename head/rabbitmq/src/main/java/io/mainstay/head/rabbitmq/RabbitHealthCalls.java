@@ -38,9 +38,18 @@ final class RabbitHealthCalls {
 
     static List<ManagementRoute> routes() {
         return List.of(
-                ManagementRoute.get(CHECKS + "alarms", RequiredUserTag.MANAGEMENT, RabbitHealthCalls::checkAlarms),
-                ManagementRoute.get(CHECKS + "local-alarms", RequiredUserTag.MANAGEMENT, RabbitHealthCalls::checkLocalAlarms),
-                ManagementRoute.get(CHECKS + "port-listener/{port}", RequiredUserTag.MANAGEMENT, RabbitHealthCalls::checkPortListener),
+                ManagementRoute.get(
+                        CHECKS + "alarms",
+                        RequiredUserTag.MANAGEMENT,
+                        RabbitHealthCalls::checkAlarms),
+                ManagementRoute.get(
+                        CHECKS + "local-alarms",
+                        RequiredUserTag.MANAGEMENT,
+                        RabbitHealthCalls::checkLocalAlarms),
+                ManagementRoute.get(
+                        CHECKS + "port-listener/{port}",
+                        RequiredUserTag.MANAGEMENT,
+                        RabbitHealthCalls::checkPortListener),
                 ManagementRoute.get(
                         CHECKS + "protocol-listener/{protocol}",
                         RequiredUserTag.MANAGEMENT,
@@ -49,21 +58,38 @@ final class RabbitHealthCalls {
                         CHECKS + "certificate-expiration/{within}/{unit}",
                         RequiredUserTag.MANAGEMENT,
                         RabbitHealthCalls::checkCertificateExpiration),
-                ManagementRoute.get(CHECKS + "virtual-hosts", RequiredUserTag.MANAGEMENT, RabbitHealthCalls::checkReady),
-                ManagementRoute.get(CHECKS + "is-in-service", RequiredUserTag.MANAGEMENT, RabbitHealthCalls::checkReady),
-                ManagementRoute.get(CHECKS + "ready-to-serve-clients", RequiredUserTag.MANAGEMENT, RabbitHealthCalls::checkReady),
-                ManagementRoute.get(LEADER_CHECKS + "all-vhosts", RequiredUserTag.MANAGEMENT, RabbitHealthCalls::checkReady),
+                ManagementRoute.get(
+                        CHECKS + "virtual-hosts",
+                        RequiredUserTag.MANAGEMENT,
+                        RabbitHealthCalls::checkReady),
+                ManagementRoute.get(
+                        CHECKS + "is-in-service",
+                        RequiredUserTag.MANAGEMENT,
+                        RabbitHealthCalls::checkReady),
+                ManagementRoute.get(
+                        CHECKS + "ready-to-serve-clients",
+                        RequiredUserTag.MANAGEMENT,
+                        RabbitHealthCalls::checkReady),
+                ManagementRoute.get(
+                        LEADER_CHECKS + "all-vhosts",
+                        RequiredUserTag.MANAGEMENT,
+                        RabbitHealthCalls::checkReady),
                 ManagementRoute.get(
                         LEADER_CHECKS + "all-vhosts/pattern/{pattern}",
                         RequiredUserTag.MANAGEMENT,
                         RabbitHealthCalls::checkReady),
-                ManagementRoute.get(LEADER_CHECKS + "vhost/{vhost}", RequiredUserTag.MANAGEMENT, RabbitHealthCalls::checkReady),
+                ManagementRoute.get(
+                        LEADER_CHECKS + "vhost/{vhost}",
+                        RequiredUserTag.MANAGEMENT,
+                        RabbitHealthCalls::checkReady),
                 ManagementRoute.get(
                         LEADER_CHECKS + "vhost/{vhost}/pattern/{pattern}",
                         RequiredUserTag.MANAGEMENT,
                         RabbitHealthCalls::checkReady),
                 ManagementRoute.get(
-                        CHECKS + "metadata-store/initialized", RequiredUserTag.MANAGEMENT, RabbitHealthCalls::checkReady),
+                        CHECKS + "metadata-store/initialized",
+                        RequiredUserTag.MANAGEMENT,
+                        RabbitHealthCalls::checkReady),
                 ManagementRoute.get(
                         CHECKS + "metadata-store/initialized/with-data",
                         RequiredUserTag.MANAGEMENT,
@@ -72,14 +98,26 @@ final class RabbitHealthCalls {
                         CHECKS + "below-node-connection-limit",
                         RequiredUserTag.MANAGEMENT,
                         RabbitHealthCalls::checkConnectionLimit),
-                ManagementRoute.get(CHECKS + "node-is-quorum-critical", RequiredUserTag.MANAGEMENT, RabbitHealthCalls::respondSingleNode),
+                ManagementRoute.get(
+                        CHECKS + "node-is-quorum-critical",
+                        RequiredUserTag.MANAGEMENT,
+                        RabbitHealthCalls::respondSingleNode),
                 ManagementRoute.get(
                         CHECKS + "node-is-mirror-sync-critical",
                         RequiredUserTag.MANAGEMENT,
                         RabbitHealthCalls::respondSingleNode),
-                ManagementRoute.get("/api/healthchecks/node", RequiredUserTag.MANAGEMENT, RabbitHealthCalls::checkNode),
-                ManagementRoute.get("/api/healthchecks/node/{node}", RequiredUserTag.MANAGEMENT, RabbitHealthCalls::checkNode),
-                ManagementRoute.get("/api/aliveness-test/{vhost}", RequiredUserTag.MANAGEMENT, RabbitHealthCalls::runAlivenessTest));
+                ManagementRoute.get(
+                        "/api/healthchecks/node",
+                        RequiredUserTag.MANAGEMENT,
+                        RabbitHealthCalls::checkNode),
+                ManagementRoute.get(
+                        "/api/healthchecks/node/{node}",
+                        RequiredUserTag.MANAGEMENT,
+                        RabbitHealthCalls::checkNode),
+                ManagementRoute.get(
+                        "/api/aliveness-test/{vhost}",
+                        RequiredUserTag.MANAGEMENT,
+                        RabbitHealthCalls::runAlivenessTest));
     }
 
     private static RabbitNodeInfo nodeInfo(RabbitRequest request) {
@@ -107,11 +145,11 @@ final class RabbitHealthCalls {
         respondWithAlarms(request, List.of(), "on the node");
     }
 
-    private static void respondWithAlarms(RabbitRequest request, List<PeerAlarm> peers, String where) {
+    private static void respondWithAlarms(
+            RabbitRequest request, List<PeerAlarm> peers, String where) {
         RabbitNodeInfo info = nodeInfo(request);
         List<Map<String, Object>> alarms = new ArrayList<>();
-        addAlarms(
-                alarms, request.services().config().node(), info.memoryAlarm(), info.diskAlarm());
+        addAlarms(alarms, request.services().config().node(), info.memoryAlarm(), info.diskAlarm());
         peers.forEach(
                 peer ->
                         addAlarms(
@@ -143,7 +181,8 @@ final class RabbitHealthCalls {
         try {
             port = Integer.parseInt(request.pathParam("port"));
         } catch (NumberFormatException e) {
-            throw ManagementApiException.badRequest("Port must be a number, but is '" + request.pathParam("port") + "'");
+            throw ManagementApiException.badRequest(
+                    "Port must be a number, but is '" + request.pathParam("port") + "'");
         }
         List<Integer> ports = nodeInfo(request).listeners().stream().map(Listener::port).toList();
         respondWithListenerCheck(request, "port", "ports", port, ports);
@@ -152,7 +191,12 @@ final class RabbitHealthCalls {
     private static void checkProtocolListener(RabbitRequest request) {
         List<String> protocols =
                 nodeInfo(request).listeners().stream().map(Listener::protocol).toList();
-        respondWithListenerCheck(request, "protocol", "protocols", canonicalProtocol(request.pathParam("protocol")), protocols);
+        respondWithListenerCheck(
+                request,
+                "protocol",
+                "protocols",
+                canonicalProtocol(request.pathParam("protocol")),
+                protocols);
     }
 
     /// Maps RabbitMQ's aliases of the supported protocols to listener names.
@@ -181,7 +225,8 @@ final class RabbitHealthCalls {
     }
 
     /// Checks whether the server certificate expires within the given period.
-    private static void checkCertificateExpiration(RabbitRequest request) throws ManagementApiException {
+    private static void checkCertificateExpiration(RabbitRequest request)
+            throws ManagementApiException {
         long withinMs = withinMs(request.pathParam("within"), request.pathParam("unit"));
         RabbitNodeInfo info = nodeInfo(request);
         RabbitNodeInfo.Certificate certificate = info.certificate();
@@ -238,7 +283,8 @@ final class RabbitHealthCalls {
             request.respond(200, ok());
         } else {
             request.respond(
-                    503, failed("A raft group has no leader, or the journal is not accepting writes"));
+                    503,
+                    failed("A raft group has no leader, or the journal is not accepting writes"));
         }
     }
 
@@ -280,12 +326,14 @@ final class RabbitHealthCalls {
             request.checkPermission(operation, PROBE_QUEUE);
         }
         request.changeTopology(
-                new TopologyChange.DeclareQueue(vhost, PROBE_QUEUE, false, false, "", FieldTable.EMPTY),
+                new TopologyChange.DeclareQueue(
+                        vhost, PROBE_QUEUE, false, false, "", FieldTable.EMPTY),
                 done -> {
                     QueueView queue = request.vhost().queue(PROBE_QUEUE);
                     ExchangeView exchange = request.vhost().exchange("");
                     if (queue == null || exchange == null) {
-                        throw ManagementApiException.unavailable("The aliveness test queue was deleted during the test");
+                        throw ManagementApiException.unavailable(
+                                "The aliveness test queue was deleted during the test");
                     }
                     publishProbe(request, queue);
                 });
@@ -305,7 +353,8 @@ final class RabbitHealthCalls {
                 message,
                 List.of(queue),
                 (sequence, outcome) ->
-                        request.<PublishOutcome>guarded(result -> onProbePublished(request, session, queue, result))
+                        request.<PublishOutcome>guarded(
+                                        result -> onProbePublished(request, session, queue, result))
                                 .accept(outcome),
                 1);
         session.flush();
@@ -316,7 +365,8 @@ final class RabbitHealthCalls {
             throws ManagementApiException {
         if (outcome != PublishOutcome.CONFIRMED) {
             session.close();
-            throw ManagementApiException.unavailable("The aliveness test message was not confirmed: " + outcome);
+            throw ManagementApiException.unavailable(
+                    "The aliveness test message was not confirmed: " + outcome);
         }
         session.get(
                 queue,
@@ -325,7 +375,8 @@ final class RabbitHealthCalls {
                         result -> {
                             session.close();
                             if (!(result instanceof GetOutcome.Fetched)) {
-                                throw ManagementApiException.unavailable("The aliveness test message could not be fetched");
+                                throw ManagementApiException.unavailable(
+                                        "The aliveness test message could not be fetched");
                             }
                             request.respond(200, ok());
                         }));

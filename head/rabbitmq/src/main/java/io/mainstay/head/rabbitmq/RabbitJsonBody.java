@@ -132,6 +132,7 @@ final class RabbitJsonBody {
 
     static ManagementApiException invalidField(String name, JsonNode value, String allowed) {
         String actual = value.isValueNode() ? value.toString() : value.getNodeType().toString();
-        return ManagementApiException.badRequest("%s is %s, allowed: %s".formatted(name, actual, allowed));
+        return ManagementApiException.badRequest(
+                "%s is %s, allowed: %s".formatted(name, actual, allowed));
     }
 }

@@ -35,14 +35,16 @@ final class RabbitJsonViews {
         return fields;
     }
 
-    static Map<String, @Nullable Object> exchange(ExchangeView exchange, ManagementServices services) {
+    static Map<String, @Nullable Object> exchange(
+            ExchangeView exchange, ManagementServices services) {
         Messaging messaging = services.messaging();
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("arguments", FieldTableJson.toJson(exchange.arguments()));
         fields.put("auto_delete", exchange.autoDelete());
         fields.put("durable", exchange.durable());
         fields.put("internal", exchange.internal());
-        TrafficCounters.ExchangeCounters traffic = messaging.traffic().exchange(exchange.vhost(), exchange.name());
+        TrafficCounters.ExchangeCounters traffic =
+                messaging.traffic().exchange(exchange.vhost(), exchange.name());
         if (traffic.in() + traffic.out() > 0) {
             Map<String, @Nullable Object> stats = new LinkedHashMap<>();
             String key = "exchange " + exchange.vhost() + "/" + exchange.name();
@@ -156,7 +158,10 @@ final class RabbitJsonViews {
     }
 
     static Map<String, @Nullable Object> channel(
-            ConnectionInfo connection, ChannelInfo channel, String node, ManagementServices services) {
+            ConnectionInfo connection,
+            ChannelInfo channel,
+            String node,
+            ManagementServices services) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("acks_uncommitted", 0);
         fields.put("confirm", channel.confirm());

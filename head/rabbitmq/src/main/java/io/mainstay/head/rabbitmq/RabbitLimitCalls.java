@@ -32,14 +32,32 @@ final class RabbitLimitCalls {
 
     static List<ManagementRoute> routes() {
         return List.of(
-                ManagementRoute.get(VHOST_LIMITS_PATH, RequiredUserTag.MANAGEMENT, RabbitLimitCalls::listVhostLimits),
-                ManagementRoute.get(VHOST_PATH, RequiredUserTag.MANAGEMENT, RabbitLimitCalls::listVhostLimits),
-                ManagementRoute.put(VHOST_LIMIT, RequiredUserTag.ADMINISTRATOR, RabbitLimitCalls::putVhostLimit),
-                ManagementRoute.delete(VHOST_LIMIT, RequiredUserTag.ADMINISTRATOR, RabbitLimitCalls::deleteVhostLimit),
-                ManagementRoute.get(USER_LIMITS_PATH, RequiredUserTag.ADMINISTRATOR, RabbitLimitCalls::listUserLimits),
-                ManagementRoute.get(USER_PATH, RequiredUserTag.ADMINISTRATOR, RabbitLimitCalls::userLimits),
-                ManagementRoute.put(USER_LIMIT, RequiredUserTag.ADMINISTRATOR, RabbitLimitCalls::putUserLimit),
-                ManagementRoute.delete(USER_LIMIT, RequiredUserTag.ADMINISTRATOR, RabbitLimitCalls::deleteUserLimit));
+                ManagementRoute.get(
+                        VHOST_LIMITS_PATH,
+                        RequiredUserTag.MANAGEMENT,
+                        RabbitLimitCalls::listVhostLimits),
+                ManagementRoute.get(
+                        VHOST_PATH, RequiredUserTag.MANAGEMENT, RabbitLimitCalls::listVhostLimits),
+                ManagementRoute.put(
+                        VHOST_LIMIT,
+                        RequiredUserTag.ADMINISTRATOR,
+                        RabbitLimitCalls::putVhostLimit),
+                ManagementRoute.delete(
+                        VHOST_LIMIT,
+                        RequiredUserTag.ADMINISTRATOR,
+                        RabbitLimitCalls::deleteVhostLimit),
+                ManagementRoute.get(
+                        USER_LIMITS_PATH,
+                        RequiredUserTag.ADMINISTRATOR,
+                        RabbitLimitCalls::listUserLimits),
+                ManagementRoute.get(
+                        USER_PATH, RequiredUserTag.ADMINISTRATOR, RabbitLimitCalls::userLimits),
+                ManagementRoute.put(
+                        USER_LIMIT, RequiredUserTag.ADMINISTRATOR, RabbitLimitCalls::putUserLimit),
+                ManagementRoute.delete(
+                        USER_LIMIT,
+                        RequiredUserTag.ADMINISTRATOR,
+                        RabbitLimitCalls::deleteUserLimit));
     }
 
     /// Returns the limits in RabbitMQ's format, a map from name to value.
@@ -194,7 +212,9 @@ final class RabbitLimitCalls {
             for (String limitName : node.propertyNames()) {
                 changes.add(
                         new TopologyChange.PutVhostLimit(
-                                vhost, parseVhostLimit(limitName), number(new RabbitJsonBody(node), limitName)));
+                                vhost,
+                                parseVhostLimit(limitName),
+                                number(new RabbitJsonBody(node), limitName)));
             }
         }
         return changes;
@@ -207,13 +227,16 @@ final class RabbitLimitCalls {
             for (String limitName : node.propertyNames()) {
                 changes.add(
                         new TopologyChange.PutUserLimit(
-                                user, parseUserLimit(limitName), number(new RabbitJsonBody(node), limitName)));
+                                user,
+                                parseUserLimit(limitName),
+                                number(new RabbitJsonBody(node), limitName)));
             }
         }
         return changes;
     }
 
-    private static @Nullable ObjectNode toObjectNode(@Nullable JsonNode limits) throws ManagementApiException {
+    private static @Nullable ObjectNode toObjectNode(@Nullable JsonNode limits)
+            throws ManagementApiException {
         if (limits == null) {
             return null;
         }

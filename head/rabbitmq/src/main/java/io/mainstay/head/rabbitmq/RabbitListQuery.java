@@ -29,7 +29,8 @@ final class RabbitListQuery {
     private RabbitListQuery() {}
 
     /// Returns the response body: a list, or an object that holds one page of it.
-    static Object apply(List<Map<String, @Nullable Object>> all, QueryParameters query) throws ManagementApiException {
+    static Object apply(List<Map<String, @Nullable Object>> all, QueryParameters query)
+            throws ManagementApiException {
         List<Map<String, @Nullable Object>> items = sorted(all, query);
         String page = query.get("page");
         return page == null
@@ -41,7 +42,8 @@ final class RabbitListQuery {
             int total, List<Map<String, @Nullable Object>> sorted, int page, QueryParameters query)
             throws ManagementApiException {
         String requested = query.get("page_size");
-        int size = requested == null ? DEFAULT_PAGE_SIZE : parsePageNumber(requested, MAX_PAGE_SIZE);
+        int size =
+                requested == null ? DEFAULT_PAGE_SIZE : parsePageNumber(requested, MAX_PAGE_SIZE);
         List<Map<String, @Nullable Object>> items = filterByName(sorted, query);
         int pages = Math.max(1, (items.size() + size - 1) / size);
         if (page > pages) {
@@ -79,7 +81,8 @@ final class RabbitListQuery {
     }
 
     private static List<Map<String, @Nullable Object>> filterByName(
-            List<Map<String, @Nullable Object>> items, QueryParameters query) throws ManagementApiException {
+            List<Map<String, @Nullable Object>> items, QueryParameters query)
+            throws ManagementApiException {
         String name = query.get("name");
         if (name == null || name.isEmpty()) {
             return items;
@@ -99,10 +102,12 @@ final class RabbitListQuery {
                 }
             }
         } catch (ReadLimitedCharSequence.BudgetExceededException e) {
-            throw ManagementApiException.badRequest("The regular expression takes too long to match");
+            throw ManagementApiException.badRequest(
+                    "The regular expression takes too long to match");
         } catch (StackOverflowError overflow) {
             // java.util.regex recurses for each repetition of a group.
-            throw ManagementApiException.badRequest("The regular expression is nested too deeply to match");
+            throw ManagementApiException.badRequest(
+                    "The regular expression is nested too deeply to match");
         }
         return matches;
     }
@@ -110,7 +115,9 @@ final class RabbitListQuery {
     private static Predicate<String> compileFilter(String name) throws ManagementApiException {
         if (name.length() > MAX_REGEX_LENGTH) {
             throw ManagementApiException.badRequest(
-                    "The regular expression exceeds the limit of " + MAX_REGEX_LENGTH + " characters");
+                    "The regular expression exceeds the limit of "
+                            + MAX_REGEX_LENGTH
+                            + " characters");
         }
         Pattern pattern;
         try {
@@ -124,7 +131,8 @@ final class RabbitListQuery {
     }
 
     private static List<Map<String, @Nullable Object>> sorted(
-            List<Map<String, @Nullable Object>> items, QueryParameters query) throws ManagementApiException {
+            List<Map<String, @Nullable Object>> items, QueryParameters query)
+            throws ManagementApiException {
         String by = query.get("sort");
         if (by == null || by.isEmpty()) {
             return items;
@@ -152,7 +160,8 @@ final class RabbitListQuery {
     }
 
     static List<Map<String, @Nullable Object>> selectColumns(
-            List<Map<String, @Nullable Object>> items, QueryParameters query) throws ManagementApiException {
+            List<Map<String, @Nullable Object>> items, QueryParameters query)
+            throws ManagementApiException {
         String requested = query.get("columns");
         if (requested == null || requested.isEmpty()) {
             return items;

@@ -44,8 +44,12 @@ final class RabbitMemoryCalls {
 
     static List<ManagementRoute> routes() {
         return List.of(
-                ManagementRoute.get(MEMORY, RequiredUserTag.MONITORING, RabbitMemoryCalls::showAbsolute),
-                ManagementRoute.get(MEMORY + "/relative", RequiredUserTag.MONITORING, RabbitMemoryCalls::showRelative));
+                ManagementRoute.get(
+                        MEMORY, RequiredUserTag.MONITORING, RabbitMemoryCalls::showAbsolute),
+                ManagementRoute.get(
+                        MEMORY + "/relative",
+                        RequiredUserTag.MONITORING,
+                        RabbitMemoryCalls::showRelative));
     }
 
     private static Map<String, Object> breakdown(ProcessStats.Memory memory) {
@@ -97,7 +101,9 @@ final class RabbitMemoryCalls {
                             long totalBytes = Math.max(1, memory.resident());
                             parts.put(
                                     name,
-                                    part == 0 ? 0 : Math.max(1, Math.round(100.0 * part / totalBytes)));
+                                    part == 0
+                                            ? 0
+                                            : Math.max(1, Math.round(100.0 * part / totalBytes)));
                         });
         request.respond(200, Map.of("memory", parts));
     }

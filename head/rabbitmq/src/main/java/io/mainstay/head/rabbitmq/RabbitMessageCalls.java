@@ -22,20 +22,27 @@ final class RabbitMessageCalls {
                         "/api/exchanges/{vhost}/{exchange}/publish",
                         RequiredUserTag.MANAGEMENT,
                         PublishMessageCall::publish),
-                ManagementRoute.post("/api/queues/{vhost}/{queue}/get", RequiredUserTag.MANAGEMENT, RabbitMessageCalls::get));
+                ManagementRoute.post(
+                        "/api/queues/{vhost}/{queue}/get",
+                        RequiredUserTag.MANAGEMENT,
+                        RabbitMessageCalls::get));
     }
 
     private static void get(RabbitRequest request) throws ManagementApiException {
         if (request.vhost().queue(request.pathParam("queue")) == null) {
             throw ManagementApiException.notFound(
                     "NOT_FOUND - no queue '%s' in vhost '%s'"
-                            .formatted(request.pathParam("queue"), request.pathParam(ManagementRoute.VHOST)));
+                            .formatted(
+                                    request.pathParam("queue"),
+                                    request.pathParam(ManagementRoute.VHOST)));
         }
         request.checkPermission(Operation.READ, request.pathParam("queue"));
         request.readBody(
                 BODY_BYTES,
                 body -> {
-                    QueueView queue = RabbitQueueCalls.requireNotExclusive(RabbitQueueCalls.requireQueue(request));
+                    QueueView queue =
+                            RabbitQueueCalls.requireNotExclusive(
+                                    RabbitQueueCalls.requireQueue(request));
                     String encoding = body.requiredString("encoding");
                     if (!encoding.equals("auto") && !encoding.equals("base64")) {
                         throw ManagementApiException.badRequest(
@@ -56,7 +63,8 @@ final class RabbitMessageCalls {
     }
 
     /// Also accepts `requeue`, the field used before RabbitMQ 3.7.
-    private static GetMessagesCall.AckMode parseAckMode(RabbitJsonBody body) throws ManagementApiException {
+    private static GetMessagesCall.AckMode parseAckMode(RabbitJsonBody body)
+            throws ManagementApiException {
         if (body.node("ackmode") == null && body.node("requeue") != null) {
             return body.bool("requeue", true)
                     ? GetMessagesCall.AckMode.ACK_REQUEUE_TRUE

@@ -107,7 +107,11 @@ public final class RabbitMetrics {
         ConnectionTotals connectionTotals = ConnectionTotals.of(messaging.clients());
         writeClients(out, connectionTotals);
         RabbitGlobalMetrics.write(
-                out, messaging.traffic(), now, connectionTotals.publishers(), connectionTotals.consumers());
+                out,
+                messaging.traffic(),
+                now,
+                connectionTotals.publishers(),
+                connectionTotals.consumers());
         out.gauge("rabbitmq_queues", "Queues available", now.queues());
         out.gauge("rabbitmq_consumers", "Consumers currently connected", now.consumers());
         out.counter(
@@ -260,8 +264,7 @@ public final class RabbitMetrics {
                 "rabbitmq_erlang_scheduler_run_queue",
                 "Threads waiting for a CPU",
                 process.loadAverage());
-        out.counter(
-                "rabbitmq_erlang_gc_runs_total", "Garbage collection runs", process.gcCount());
+        out.counter("rabbitmq_erlang_gc_runs_total", "Garbage collection runs", process.gcCount());
         out.counter(
                 "rabbitmq_erlang_gc_reclaimed_bytes_total",
                 "Bytes freed by the garbage collector",

@@ -4,9 +4,9 @@ import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.PortUnavailableException;
-import io.mainstay.head.web.HttpResponses;
-import io.mainstay.head.web.HttpAuthGate;
 import io.mainstay.head.web.HostHeaderCheck;
+import io.mainstay.head.web.HttpAuthGate;
+import io.mainstay.head.web.HttpResponses;
 import io.mainstay.head.web.WebServer;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.messaging.api.Messaging;
@@ -50,7 +50,8 @@ public final class RabbitMetricsHead implements Head {
         Handler<HttpServerRequest> handler =
                 request -> {
                     if (!hosts.isAllowed(request)) {
-                        HttpResponses.reject(request, 403, "Allowed hosts: " + hosts.describeAllowedHosts());
+                        HttpResponses.reject(
+                                request, 403, "Allowed hosts: " + hosts.describeAllowedHosts());
                     } else {
                         gate.authenticate(
                                 request,

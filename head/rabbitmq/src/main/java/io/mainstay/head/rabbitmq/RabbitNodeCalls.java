@@ -34,17 +34,39 @@ final class RabbitNodeCalls {
     static List<ManagementRoute> routes() {
         return List.of(
                 ManagementRoute.get("/api", RequiredUserTag.MANAGEMENT, RabbitNodeCalls::home),
-                ManagementRoute.get("/api/overview", RequiredUserTag.MANAGEMENT, RabbitNodeCalls::overview),
-                ManagementRoute.get("/api/cluster-name", RequiredUserTag.MANAGEMENT, RabbitNodeCalls::clusterName),
-                ManagementRoute.put("/api/cluster-name", RequiredUserTag.ADMINISTRATOR, RabbitNodeCalls::setClusterName),
-                ManagementRoute.get("/api/nodes", RequiredUserTag.MONITORING, r -> r.respondList(List.of(nodeJson(r)))),
-                ManagementRoute.get("/api/nodes/{node}", RequiredUserTag.MONITORING, RabbitNodeCalls::showNode),
-                ManagementRoute.get("/api/version", RequiredUserTag.MANAGEMENT, RabbitNodeCalls::version),
-                ManagementRoute.get("/api/extensions", RequiredUserTag.MANAGEMENT, r -> r.respondList(List.of())),
+                ManagementRoute.get(
+                        "/api/overview", RequiredUserTag.MANAGEMENT, RabbitNodeCalls::overview),
+                ManagementRoute.get(
+                        "/api/cluster-name",
+                        RequiredUserTag.MANAGEMENT,
+                        RabbitNodeCalls::clusterName),
+                ManagementRoute.put(
+                        "/api/cluster-name",
+                        RequiredUserTag.ADMINISTRATOR,
+                        RabbitNodeCalls::setClusterName),
+                ManagementRoute.get(
+                        "/api/nodes",
+                        RequiredUserTag.MONITORING,
+                        r -> r.respondList(List.of(nodeJson(r)))),
+                ManagementRoute.get(
+                        "/api/nodes/{node}", RequiredUserTag.MONITORING, RabbitNodeCalls::showNode),
+                ManagementRoute.get(
+                        "/api/version", RequiredUserTag.MANAGEMENT, RabbitNodeCalls::version),
+                ManagementRoute.get(
+                        "/api/extensions",
+                        RequiredUserTag.MANAGEMENT,
+                        r -> r.respondList(List.of())),
                 ManagementRoute.get("/api/auth", RequiredUserTag.NONE, RabbitNodeCalls::auth),
-                ManagementRoute.get(RabbitMetrics.PATH, RequiredUserTag.MONITORING, RabbitNodeCalls::metrics),
-                ManagementRoute.get(RabbitMetrics.PER_OBJECT, RequiredUserTag.MONITORING, RabbitNodeCalls::metrics),
-                ManagementRoute.get(RabbitMetrics.DETAILED, RequiredUserTag.MONITORING, RabbitNodeCalls::metrics));
+                ManagementRoute.get(
+                        RabbitMetrics.PATH, RequiredUserTag.MONITORING, RabbitNodeCalls::metrics),
+                ManagementRoute.get(
+                        RabbitMetrics.PER_OBJECT,
+                        RequiredUserTag.MONITORING,
+                        RabbitNodeCalls::metrics),
+                ManagementRoute.get(
+                        RabbitMetrics.DETAILED,
+                        RequiredUserTag.MONITORING,
+                        RabbitNodeCalls::metrics));
     }
 
     /// RabbitMQ serves its API documentation here. Tools check that the path exists.
@@ -100,7 +122,8 @@ final class RabbitNodeCalls {
         request.respondItem(fields);
     }
 
-    private static void putTotals(Map<String, @Nullable Object> fields, ManagementServices services) {
+    private static void putTotals(
+            Map<String, @Nullable Object> fields, ManagementServices services) {
         MessagingTotals totals = services.totals();
         MessagingTotals.Totals now = totals.compute();
         fields.put("message_stats", messageStats(services, totals, now));
@@ -144,11 +167,15 @@ final class RabbitNodeCalls {
             MessagingTotals totals,
             MessagingTotals.Totals now,
             ToLongFunction<MessagingTotals.Totals> metric) {
-        RabbitJsonViews.putWithRate(fields, name, metric.applyAsLong(now), totals.rate(now, metric));
+        RabbitJsonViews.putWithRate(
+                fields, name, metric.applyAsLong(now), totals.rate(now, metric));
     }
 
     private static void putTraffic(
-            Map<String, @Nullable Object> fields, String name, Counter count, ManagementServices services) {
+            Map<String, @Nullable Object> fields,
+            String name,
+            Counter count,
+            ManagementServices services) {
         MessagingTotals totals = services.totals();
         long value = services.messaging().traffic().get(count);
         RabbitJsonViews.putWithRate(fields, name, value, totals.rate(count, value));
@@ -300,7 +327,8 @@ final class RabbitNodeCalls {
     }
 
     private static void setClusterName(RabbitRequest request) throws ManagementApiException {
-        throw ManagementApiException.badRequest("The cluster name cannot be changed through this API: set it in the node configuration");
+        throw ManagementApiException.badRequest(
+                "The cluster name cannot be changed through this API: set it in the node configuration");
     }
 
     private static void version(RabbitRequest request) {

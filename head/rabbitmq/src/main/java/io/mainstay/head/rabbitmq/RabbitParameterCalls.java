@@ -26,16 +26,24 @@ final class RabbitParameterCalls {
         String global = "/api/global-parameters";
         String oneGlobal = global + "/{name}";
         return List.of(
-                ManagementRoute.get(parameters, RequiredUserTag.POLICYMAKER, RabbitParameterCalls::list),
-                ManagementRoute.get(component, RequiredUserTag.POLICYMAKER, RabbitParameterCalls::list),
-                ManagementRoute.get(vhostPath, RequiredUserTag.POLICYMAKER, RabbitParameterCalls::list),
+                ManagementRoute.get(
+                        parameters, RequiredUserTag.POLICYMAKER, RabbitParameterCalls::list),
+                ManagementRoute.get(
+                        component, RequiredUserTag.POLICYMAKER, RabbitParameterCalls::list),
+                ManagementRoute.get(
+                        vhostPath, RequiredUserTag.POLICYMAKER, RabbitParameterCalls::list),
                 ManagementRoute.get(one, RequiredUserTag.POLICYMAKER, RabbitParameterCalls::show),
                 ManagementRoute.put(one, RequiredUserTag.POLICYMAKER, RabbitParameterCalls::put),
-                ManagementRoute.delete(one, RequiredUserTag.POLICYMAKER, RabbitParameterCalls::notFound),
-                ManagementRoute.get(global, RequiredUserTag.POLICYMAKER, RabbitParameterCalls::listGlobal),
-                ManagementRoute.get(oneGlobal, RequiredUserTag.POLICYMAKER, RabbitParameterCalls::showGlobal),
-                ManagementRoute.put(oneGlobal, RequiredUserTag.ADMINISTRATOR, RabbitParameterCalls::putGlobal),
-                ManagementRoute.delete(oneGlobal, RequiredUserTag.ADMINISTRATOR, RabbitParameterCalls::notFound));
+                ManagementRoute.delete(
+                        one, RequiredUserTag.POLICYMAKER, RabbitParameterCalls::notFound),
+                ManagementRoute.get(
+                        global, RequiredUserTag.POLICYMAKER, RabbitParameterCalls::listGlobal),
+                ManagementRoute.get(
+                        oneGlobal, RequiredUserTag.POLICYMAKER, RabbitParameterCalls::showGlobal),
+                ManagementRoute.put(
+                        oneGlobal, RequiredUserTag.ADMINISTRATOR, RabbitParameterCalls::putGlobal),
+                ManagementRoute.delete(
+                        oneGlobal, RequiredUserTag.ADMINISTRATOR, RabbitParameterCalls::notFound));
     }
 
     /// Returns operator policies and virtual host limits as parameters.

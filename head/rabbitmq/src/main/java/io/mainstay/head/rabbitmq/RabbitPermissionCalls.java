@@ -26,23 +26,34 @@ final class RabbitPermissionCalls {
         String one = "/api/permissions/{vhost}/{user}";
         String topic = "/api/topic-permissions/{vhost}/{user}";
         return List.of(
-                ManagementRoute.get("/api/permissions", RequiredUserTag.ADMINISTRATOR, r -> list(r, p -> true)),
-                ManagementRoute.get(one, RequiredUserTag.ADMINISTRATOR, RabbitPermissionCalls::show),
+                ManagementRoute.get(
+                        "/api/permissions", RequiredUserTag.ADMINISTRATOR, r -> list(r, p -> true)),
+                ManagementRoute.get(
+                        one, RequiredUserTag.ADMINISTRATOR, RabbitPermissionCalls::show),
                 ManagementRoute.put(one, RequiredUserTag.ADMINISTRATOR, RabbitPermissionCalls::put),
-                ManagementRoute.delete(one, RequiredUserTag.ADMINISTRATOR, RabbitPermissionCalls::delete),
+                ManagementRoute.delete(
+                        one, RequiredUserTag.ADMINISTRATOR, RabbitPermissionCalls::delete),
                 ManagementRoute.get(
                         "/api/users/{user}/permissions",
                         RequiredUserTag.ADMINISTRATOR,
-                        r -> list(RabbitUserCalls.requireUser(r), p -> p.user().equals(r.pathParam("user")))),
+                        r ->
+                                list(
+                                        RabbitUserCalls.requireUser(r),
+                                        p -> p.user().equals(r.pathParam("user")))),
                 ManagementRoute.get(
                         "/api/vhosts/{vhost}/permissions",
                         RequiredUserTag.ADMINISTRATOR,
                         r -> list(r, p -> p.vhost().equals(r.pathParam("vhost")))),
                 ManagementRoute.get(
-                        "/api/topic-permissions", RequiredUserTag.ADMINISTRATOR, r -> listTopic(r, p -> true)),
-                ManagementRoute.get(topic, RequiredUserTag.ADMINISTRATOR, RabbitPermissionCalls::showTopic),
-                ManagementRoute.put(topic, RequiredUserTag.ADMINISTRATOR, RabbitPermissionCalls::putTopic),
-                ManagementRoute.delete(topic, RequiredUserTag.ADMINISTRATOR, r -> deleteTopic(r, "")),
+                        "/api/topic-permissions",
+                        RequiredUserTag.ADMINISTRATOR,
+                        r -> listTopic(r, p -> true)),
+                ManagementRoute.get(
+                        topic, RequiredUserTag.ADMINISTRATOR, RabbitPermissionCalls::showTopic),
+                ManagementRoute.put(
+                        topic, RequiredUserTag.ADMINISTRATOR, RabbitPermissionCalls::putTopic),
+                ManagementRoute.delete(
+                        topic, RequiredUserTag.ADMINISTRATOR, r -> deleteTopic(r, "")),
                 ManagementRoute.delete(
                         topic + "/{exchange}",
                         RequiredUserTag.ADMINISTRATOR,
@@ -50,7 +61,10 @@ final class RabbitPermissionCalls {
                 ManagementRoute.get(
                         "/api/users/{user}/topic-permissions",
                         RequiredUserTag.ADMINISTRATOR,
-                        r -> listTopic(RabbitUserCalls.requireUser(r), p -> p.user().equals(r.pathParam("user")))),
+                        r ->
+                                listTopic(
+                                        RabbitUserCalls.requireUser(r),
+                                        p -> p.user().equals(r.pathParam("user")))),
                 ManagementRoute.get(
                         "/api/vhosts/{vhost}/topic-permissions",
                         RequiredUserTag.ADMINISTRATOR,
@@ -60,7 +74,10 @@ final class RabbitPermissionCalls {
     private static void list(RabbitRequest request, Predicate<PermissionView> filter)
             throws ManagementApiException {
         request.respondList(
-                allPermissions(request.services()).stream().filter(filter).map(RabbitJsonViews::permission).toList());
+                allPermissions(request.services()).stream()
+                        .filter(filter)
+                        .map(RabbitJsonViews::permission)
+                        .toList());
     }
 
     /// While no users exist, includes the permission of the implicit guest user.
@@ -121,18 +138,23 @@ final class RabbitPermissionCalls {
         }
     }
 
-    private static String parsePattern(RabbitJsonBody body, String name) throws ManagementApiException {
+    private static String parsePattern(RabbitJsonBody body, String name)
+            throws ManagementApiException {
         String pattern = body.requiredString(name);
         if (pattern.length() > MAX_PATTERN_LENGTH) {
             throw ManagementApiException.badRequest(
-                    "Pattern '%s' exceeds the limit of %d characters".formatted(name, MAX_PATTERN_LENGTH));
+                    "Pattern '%s' exceeds the limit of %d characters"
+                            .formatted(name, MAX_PATTERN_LENGTH));
         }
         return pattern;
     }
 
     private static void delete(RabbitRequest request) throws ManagementApiException {
         PermissionView permission =
-                request.view().permission(request.pathParam("user"), request.pathParam(ManagementRoute.VHOST));
+                request.view()
+                        .permission(
+                                request.pathParam("user"),
+                                request.pathParam(ManagementRoute.VHOST));
         if (permission == null) {
             throw ManagementApiException.notFound();
         }
@@ -199,7 +221,9 @@ final class RabbitPermissionCalls {
             throws ManagementApiException {
         request.changeTopology(
                 new TopologyChange.DeleteTopicPermission(
-                        request.pathParam("user"), request.pathParam(ManagementRoute.VHOST), exchange),
+                        request.pathParam("user"),
+                        request.pathParam(ManagementRoute.VHOST),
+                        exchange),
                 done -> request.respondEmpty(204));
     }
 }

@@ -12,10 +12,14 @@ final class RabbitPluginCalls {
         String shovels = "/api/shovels";
         String links = "/api/federation-links";
         return List.of(
-                emptyList(shovels), emptyList(shovels + "/{vhost}"), emptyList(links), emptyList(links + "/{vhost}"));
+                emptyList(shovels),
+                emptyList(shovels + "/{vhost}"),
+                emptyList(links),
+                emptyList(links + "/{vhost}"));
     }
 
     private static ManagementRoute emptyList(String path) {
-        return ManagementRoute.get(path, RequiredUserTag.MONITORING, request -> request.respondList(List.of()));
+        return ManagementRoute.get(
+                path, RequiredUserTag.MONITORING, request -> request.respondList(List.of()));
     }
 }

@@ -23,19 +23,29 @@ final class RabbitPolicyCalls {
             String policies = operator ? "/api/operator-policies" : "/api/policies";
             String vhostPath = policies + "/{vhost}";
             String one = vhostPath + "/{policy}";
-            RequiredUserTag writeTag = operator ? RequiredUserTag.ADMINISTRATOR : RequiredUserTag.POLICYMAKER;
-            routes.add(ManagementRoute.get(policies, RequiredUserTag.MANAGEMENT, r -> list(r, operator)));
-            routes.add(ManagementRoute.get(vhostPath, RequiredUserTag.MANAGEMENT, r -> list(r, operator)));
+            RequiredUserTag writeTag =
+                    operator ? RequiredUserTag.ADMINISTRATOR : RequiredUserTag.POLICYMAKER;
             routes.add(
                     ManagementRoute.get(
-                            one, RequiredUserTag.MANAGEMENT, r -> r.respondItem(RabbitJsonViews.policy(requirePolicy(r, operator)))));
+                            policies, RequiredUserTag.MANAGEMENT, r -> list(r, operator)));
+            routes.add(
+                    ManagementRoute.get(
+                            vhostPath, RequiredUserTag.MANAGEMENT, r -> list(r, operator)));
+            routes.add(
+                    ManagementRoute.get(
+                            one,
+                            RequiredUserTag.MANAGEMENT,
+                            r ->
+                                    r.respondItem(
+                                            RabbitJsonViews.policy(requirePolicy(r, operator)))));
             routes.add(ManagementRoute.put(one, writeTag, r -> put(r, operator)));
             routes.add(ManagementRoute.delete(one, writeTag, r -> delete(r, operator)));
         }
         return routes;
     }
 
-    private static void list(RabbitRequest request, boolean operator) throws ManagementApiException {
+    private static void list(RabbitRequest request, boolean operator)
+            throws ManagementApiException {
         List<Map<String, @Nullable Object>> items = new ArrayList<>();
         for (VhostView vhost : request.requestedVhosts()) {
             for (PolicyView policy : vhost.policies()) {
@@ -50,7 +60,8 @@ final class RabbitPolicyCalls {
     private static @Nullable PolicyView findPolicy(RabbitRequest request, boolean operator)
             throws ManagementApiException {
         for (PolicyView policy : request.vhost().policies()) {
-            if (policy.operator() == operator && policy.name().equals(request.pathParam("policy"))) {
+            if (policy.operator() == operator
+                    && policy.name().equals(request.pathParam("policy"))) {
                 return policy;
             }
         }
@@ -90,7 +101,8 @@ final class RabbitPolicyCalls {
                 });
     }
 
-    static TopologyChange parseChange(String vhost, String name, RabbitJsonBody body, boolean operator)
+    static TopologyChange parseChange(
+            String vhost, String name, RabbitJsonBody body, boolean operator)
             throws ManagementApiException {
         String pattern = body.requiredString("pattern");
         if (body.node("definition") == null) {
@@ -106,7 +118,8 @@ final class RabbitPolicyCalls {
                 operator);
     }
 
-    private static void delete(RabbitRequest request, boolean operator) throws ManagementApiException {
+    private static void delete(RabbitRequest request, boolean operator)
+            throws ManagementApiException {
         PolicyView policy = requirePolicy(request, operator);
         request.changeTopology(
                 new TopologyChange.DeletePolicy(policy.vhost(), policy.name(), operator),

@@ -34,14 +34,22 @@ final class RabbitQueueCalls {
                 ManagementRoute.get(QUEUES, RequiredUserTag.MANAGEMENT, RabbitQueueCalls::list),
                 // Added in RabbitMQ 3.13. It takes precedence over the virtual host route, as in
                 // RabbitMQ.
-                ManagementRoute.get(QUEUES + "/detailed", RequiredUserTag.MANAGEMENT, RabbitQueueCalls::list),
+                ManagementRoute.get(
+                        QUEUES + "/detailed", RequiredUserTag.MANAGEMENT, RabbitQueueCalls::list),
                 ManagementRoute.get(VHOST_PATH, RequiredUserTag.MANAGEMENT, RabbitQueueCalls::list),
                 ManagementRoute.get(QUEUE, RequiredUserTag.MANAGEMENT, RabbitQueueCalls::show),
                 ManagementRoute.put(QUEUE, RequiredUserTag.MANAGEMENT, RabbitQueueCalls::declare),
                 ManagementRoute.delete(QUEUE, RequiredUserTag.MANAGEMENT, RabbitQueueCalls::delete),
-                ManagementRoute.delete(QUEUE + "/contents", RequiredUserTag.MANAGEMENT, RabbitQueueCalls::purge),
-                ManagementRoute.post(QUEUE + "/actions", RequiredUserTag.ADMINISTRATOR, RabbitQueueCalls::runAction),
-                ManagementRoute.get(QUEUE + "/bindings", RequiredUserTag.MANAGEMENT, RabbitQueueCalls::listBindings));
+                ManagementRoute.delete(
+                        QUEUE + "/contents", RequiredUserTag.MANAGEMENT, RabbitQueueCalls::purge),
+                ManagementRoute.post(
+                        QUEUE + "/actions",
+                        RequiredUserTag.ADMINISTRATOR,
+                        RabbitQueueCalls::runAction),
+                ManagementRoute.get(
+                        QUEUE + "/bindings",
+                        RequiredUserTag.MANAGEMENT,
+                        RabbitQueueCalls::listBindings));
     }
 
     private static void list(RabbitRequest request) throws ManagementApiException {
@@ -124,7 +132,8 @@ final class RabbitQueueCalls {
     static QueueSession openSession(RabbitRequest request) {
         return request.services()
                 .messaging()
-                .openSession(request.loop(), "management API request by " + request.caller().name());
+                .openSession(
+                        request.loop(), "management API request by " + request.caller().name());
     }
 
     /// Rejects an exclusive queue, which only its owning connection may use.
@@ -137,7 +146,8 @@ final class RabbitQueueCalls {
         return queue;
     }
 
-    private static Consumer<CountOutcome> respondAndClose(RabbitRequest request, QueueSession session) {
+    private static Consumer<CountOutcome> respondAndClose(
+            RabbitRequest request, QueueSession session) {
         return request.guarded(
                 outcome -> {
                     session.close();

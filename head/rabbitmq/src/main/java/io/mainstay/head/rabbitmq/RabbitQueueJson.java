@@ -21,10 +21,14 @@ final class RabbitQueueJson {
 
     private RabbitQueueJson() {}
 
-    static Map<String, @Nullable Object> of(QueueView queue, VhostView vhost, ManagementServices services) {
+    static Map<String, @Nullable Object> of(
+            QueueView queue, VhostView vhost, ManagementServices services) {
         QueuePlacement place = services.messaging().placement(queue);
         String localNode = services.config().node();
-        String node = place == null ? localNode : place.leader() == null ? "" : rabbitNodeName(place.leader());
+        String node =
+                place == null
+                        ? localNode
+                        : place.leader() == null ? "" : rabbitNodeName(place.leader());
         boolean up = services.messaging().isAvailable(queue);
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("arguments", FieldTableJson.toJson(queue.arguments()));
@@ -46,10 +50,14 @@ final class RabbitQueueJson {
         fields.put("type", RabbitJsonViews.lowerCaseName(queue.type()));
         if (queue.type() != QueueView.Type.CLASSIC) {
             fields.put("leader", node);
-            fields.put("members", place == null ? List.of(localNode) : rabbitNodeNames(place.members()));
+            fields.put(
+                    "members",
+                    place == null ? List.of(localNode) : rabbitNodeNames(place.members()));
             fields.put(
                     "online",
-                    place != null ? rabbitNodeNames(place.online()) : up ? List.of(localNode) : List.of());
+                    place != null
+                            ? rabbitNodeNames(place.online())
+                            : up ? List.of(localNode) : List.of());
         }
         fields.put("vhost", queue.vhost());
         return fields;
@@ -128,7 +136,10 @@ final class RabbitQueueJson {
                     FieldTableJson.toJson(policy.definition())
                             .forEach(
                                     (key, value) ->
-                                            merged.merge(key, orEmpty(value), RabbitQueueJson::mergeWithOperatorValue));
+                                            merged.merge(
+                                                    key,
+                                                    orEmpty(value),
+                                                    RabbitQueueJson::mergeWithOperatorValue));
                 }
             }
         }

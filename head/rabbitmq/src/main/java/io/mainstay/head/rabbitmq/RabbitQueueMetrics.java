@@ -130,14 +130,21 @@ final class RabbitQueueMetrics {
                 METRICS.stream()
                         .filter(metric -> metric.families.stream().anyMatch(families::contains))
                         .toList();
-        write(out, "rabbitmq_detailed_", selected, vhost -> vhosts.isEmpty() || vhosts.contains(vhost));
+        write(
+                out,
+                "rabbitmq_detailed_",
+                selected,
+                vhost -> vhosts.isEmpty() || vhosts.contains(vhost));
     }
 
     /// @param labels see [RabbitMetricsWriter#labels]
     private record QueueSample(String labels, QueueStats stats) {}
 
     private void write(
-            RabbitMetricsWriter out, String prefix, List<Metric> metrics, Predicate<String> vhosts) {
+            RabbitMetricsWriter out,
+            String prefix,
+            List<Metric> metrics,
+            Predicate<String> vhosts) {
         List<QueueSample> samples = new ArrayList<>();
         long omitted = 0;
         for (VhostView vhost : messaging.topology().view().vhosts()) {
@@ -149,7 +156,8 @@ final class RabbitQueueMetrics {
                     omitted++;
                 } else if (messaging.isAvailable(queue)) {
                     String labels =
-                            RabbitMetricsWriter.labels("vhost", vhost.name(), "queue", queue.name());
+                            RabbitMetricsWriter.labels(
+                                    "vhost", vhost.name(), "queue", queue.name());
                     samples.add(new QueueSample(labels, messaging.stats(queue)));
                 }
             }

@@ -23,7 +23,10 @@ import java.util.function.Consumer;
 ///
 /// @param pathParams the decoded values of the route's `{name}` segments
 record RabbitRequest(
-        HttpServerRequest http, ManagementUser caller, ManagementServices services, Map<String, String> pathParams) {
+        HttpServerRequest http,
+        ManagementUser caller,
+        ManagementServices services,
+        Map<String, String> pathParams) {
 
     /// A processing step that may reject the request.
     interface Step<T> {
@@ -58,7 +61,9 @@ record RabbitRequest(
     /// Returns the virtual hosts that the caller may see.
     List<VhostView> visibleVhosts() {
         TopologyView view = view();
-        return view.vhosts().stream().filter(vhost -> caller.canViewVhost(view, vhost.name())).toList();
+        return view.vhosts().stream()
+                .filter(vhost -> caller.canViewVhost(view, vhost.name()))
+                .toList();
     }
 
     /// Returns the virtual host named in the path, or all visible ones if the path names none.
@@ -71,7 +76,8 @@ record RabbitRequest(
         try {
             return http.getParam(name);
         } catch (IllegalArgumentException e) {
-            throw ManagementApiException.badRequest("The query string is not validly percent-encoded");
+            throw ManagementApiException.badRequest(
+                    "The query string is not validly percent-encoded");
         }
     }
 
@@ -111,7 +117,8 @@ record RabbitRequest(
     }
 
     void readBody(int maxBytes, Step<RabbitJsonBody> then) {
-        RequestBodyReader.read(http, maxBytes, bytes -> run(() -> then.accept(RabbitJsonBody.parse(bytes))));
+        RequestBodyReader.read(
+                http, maxBytes, bytes -> run(() -> then.accept(RabbitJsonBody.parse(bytes))));
     }
 
     /// Returns the executor for this request's queue sessions.

@@ -37,16 +37,21 @@ final class RabbitUserCalls {
 
     static List<ManagementRoute> routes() {
         return List.of(
-                ManagementRoute.get("/api/whoami", RequiredUserTag.MANAGEMENT, RabbitUserCalls::whoami),
+                ManagementRoute.get(
+                        "/api/whoami", RequiredUserTag.MANAGEMENT, RabbitUserCalls::whoami),
                 ManagementRoute.get(USERS, RequiredUserTag.ADMINISTRATOR, RabbitUserCalls::list),
                 ManagementRoute.get(
                         USERS + "/without-permissions",
                         RequiredUserTag.ADMINISTRATOR,
                         RabbitUserCalls::withoutPermissions),
-                ManagementRoute.post(USERS + "/bulk-delete", RequiredUserTag.ADMINISTRATOR, RabbitUserCalls::bulkDelete),
+                ManagementRoute.post(
+                        USERS + "/bulk-delete",
+                        RequiredUserTag.ADMINISTRATOR,
+                        RabbitUserCalls::bulkDelete),
                 ManagementRoute.get(USER, RequiredUserTag.ADMINISTRATOR, RabbitUserCalls::show),
                 ManagementRoute.put(USER, RequiredUserTag.ADMINISTRATOR, RabbitUserCalls::put),
-                ManagementRoute.delete(USER, RequiredUserTag.ADMINISTRATOR, RabbitUserCalls::delete));
+                ManagementRoute.delete(
+                        USER, RequiredUserTag.ADMINISTRATOR, RabbitUserCalls::delete));
     }
 
     private static void whoami(RabbitRequest request) {
@@ -104,14 +109,17 @@ final class RabbitUserCalls {
         fields.put("name", name);
         boolean mainstayHash = HashAlgorithm.ARGON_2.externalName().equals(hashed.algorithm());
         fields.put("password_hash", mainstayHash ? "" : hashed.hash());
-        fields.put("hashing_algorithm", mainstayHash ? HashAlgorithm.SHA_256.externalName() : hashed.algorithm());
+        fields.put(
+                "hashing_algorithm",
+                mainstayHash ? HashAlgorithm.SHA_256.externalName() : hashed.algorithm());
         if (mainstayHash) {
             // Use a separate field. RabbitMQ rejects a file with an unreadable hash, but ignores
             // unknown fields.
             fields.put(RabbitUserJson.MAINSTAY_HASH_FIELD, hashed.hash());
         }
         fields.put("tags", tags);
-        fields.put("limits", RabbitLimitCalls.toJson(view.userLimits().getOrDefault(name, Map.of())));
+        fields.put(
+                "limits", RabbitLimitCalls.toJson(view.userLimits().getOrDefault(name, Map.of())));
         return fields;
     }
 
@@ -141,7 +149,8 @@ final class RabbitUserCalls {
                 body -> {
                     List<String> tags = RabbitUserJson.parseTags(body);
                     UserSecret secret = RabbitUserJson.parseSecret(body);
-                    List<TopologyChange> limits = RabbitLimitCalls.userLimits(name, body.node("limits"));
+                    List<TopologyChange> limits =
+                            RabbitLimitCalls.userLimits(name, body.node("limits"));
                     boolean isNew = request.services().access().user(name).isEmpty();
                     request.await(
                             put(request.services(), name, tags, secret, limits),
@@ -175,7 +184,8 @@ final class RabbitUserCalls {
 
     /// Whether the update would change nothing. An update ends the user's browser sessions, which
     /// must not happen when the node's own export is imported again.
-    private static boolean isUnchanged(AccessControl access, String name, List<String> tags, UserSecret secret) {
+    private static boolean isUnchanged(
+            AccessControl access, String name, List<String> tags, UserSecret secret) {
         return access.user(name)
                 .filter(
                         user ->
@@ -229,7 +239,8 @@ final class RabbitUserCalls {
             return CompletableFuture.completedFuture(
                     new AccessOutcome.Rejected(
                             AccessOutcome.Reason.LAST_ADMIN,
-                            name + " is the last user and cannot be deleted while this node is reachable from other machines"));
+                            name
+                                    + " is the last user and cannot be deleted while this node is reachable from other machines"));
         }
         CompletableFuture<AccessOutcome> removed = new CompletableFuture<>();
         access.removeUser(name, removed::complete);
@@ -238,13 +249,15 @@ final class RabbitUserCalls {
                     RabbitAuditLog.log(request.caller(), "removal of user " + name, outcome);
                     return outcome instanceof AccessOutcome.Done
                                     || outcome instanceof AccessOutcome.NotFound
-                            ? DeletedUserCleanup.removePermissionsAndLimits(services.messaging().topology(), name)
+                            ? DeletedUserCleanup.removePermissionsAndLimits(
+                                            services.messaging().topology(), name)
                                     .thenApply(ignored -> outcome)
                             : CompletableFuture.completedFuture(outcome);
                 });
     }
 
-    private static CompletableFuture<Void> applyAll(ManagementServices services, List<TopologyChange> changes) {
+    private static CompletableFuture<Void> applyAll(
+            ManagementServices services, List<TopologyChange> changes) {
         return CompletableFuture.allOf(
                 changes.stream()
                         .map(services.messaging().topology()::change)
@@ -257,7 +270,8 @@ final class RabbitUserCalls {
                 body -> {
                     JsonNode users = body.node("users");
                     if (users == null || !users.isArray()) {
-                        throw ManagementApiException.badRequest("key_missing: users, a list of names");
+                        throw ManagementApiException.badRequest(
+                                "key_missing: users, a list of names");
                     }
                     CompletableFuture<AccessOutcome> all =
                             CompletableFuture.completedFuture(new AccessOutcome.Done(0));

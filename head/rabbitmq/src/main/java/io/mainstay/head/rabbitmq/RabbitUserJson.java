@@ -41,7 +41,8 @@ final class RabbitUserJson {
                 addTag(tags, tag.stringValue());
             }
         } else {
-            throw RabbitJsonBody.invalidField("tags", value, "a list of strings, or a comma-separated string");
+            throw RabbitJsonBody.invalidField(
+                    "tags", value, "a list of strings, or a comma-separated string");
         }
         return tags;
     }
@@ -70,7 +71,9 @@ final class RabbitUserJson {
         }
         String algorithmName = body.string("hashing_algorithm");
         @Nullable HashAlgorithm algorithm =
-                algorithmName == null ? HashAlgorithm.detect(hash) : HashAlgorithm.of(algorithmName);
+                algorithmName == null
+                        ? HashAlgorithm.detect(hash)
+                        : HashAlgorithm.of(algorithmName);
         if (algorithm == null) {
             throw ManagementApiException.badRequest(
                     algorithmName == null

@@ -26,13 +26,18 @@ final class RabbitVhostCalls {
                 ManagementRoute.get(VHOSTS, RequiredUserTag.MANAGEMENT, RabbitVhostCalls::list),
                 ManagementRoute.get(VHOST, RequiredUserTag.MANAGEMENT, RabbitVhostCalls::show),
                 ManagementRoute.put(NEW, RequiredUserTag.ADMINISTRATOR, RabbitVhostCalls::put),
-                ManagementRoute.delete(VHOST, RequiredUserTag.ADMINISTRATOR, RabbitVhostCalls::delete),
-                ManagementRoute.post(VHOST + "/start/{node}", RequiredUserTag.ADMINISTRATOR, RabbitVhostCalls::start));
+                ManagementRoute.delete(
+                        VHOST, RequiredUserTag.ADMINISTRATOR, RabbitVhostCalls::delete),
+                ManagementRoute.post(
+                        VHOST + "/start/{node}",
+                        RequiredUserTag.ADMINISTRATOR,
+                        RabbitVhostCalls::start));
     }
 
     private static Map<String, @Nullable Object> toJson(RabbitRequest request, VhostView vhost) {
         ManagementServices services = request.services();
-        Map<String, @Nullable Object> fields = RabbitJsonViews.vhost(vhost, services.config().node());
+        Map<String, @Nullable Object> fields =
+                RabbitJsonViews.vhost(vhost, services.config().node());
         long ready = 0;
         long unacked = 0;
         for (QueueView queue : vhost.queues()) {
@@ -48,7 +53,8 @@ final class RabbitVhostCalls {
     }
 
     private static void list(RabbitRequest request) throws ManagementApiException {
-        request.respondList(request.visibleVhosts().stream().map(vhost -> toJson(request, vhost)).toList());
+        request.respondList(
+                request.visibleVhosts().stream().map(vhost -> toJson(request, vhost)).toList());
     }
 
     private static void show(RabbitRequest request) throws ManagementApiException {
@@ -67,7 +73,8 @@ final class RabbitVhostCalls {
                     request.changeTopology(
                             new TopologyChange.PutVhost(name, profile),
                             done -> {
-                                RabbitAuditLog.log(request.caller(), "virtual host " + name, "done");
+                                RabbitAuditLog.log(
+                                        request.caller(), "virtual host " + name, "done");
                                 if (old != null) {
                                     request.respondEmpty(204);
                                 } else {
@@ -84,7 +91,8 @@ final class RabbitVhostCalls {
                 });
     }
 
-    private static VhostProfile parseProfile(RabbitJsonBody body, VhostProfile before) throws ManagementApiException {
+    private static VhostProfile parseProfile(RabbitJsonBody body, VhostProfile before)
+            throws ManagementApiException {
         VhostProfile profile = RabbitVhostJson.parseProfile(body, before);
         String typeName = RabbitVhostJson.queueTypeName(body);
         if (typeName == null) {
@@ -101,7 +109,8 @@ final class RabbitVhostCalls {
 
     private static void rejectTracing(RabbitJsonBody body) throws ManagementApiException {
         if (body.bool("tracing", false)) {
-            throw ManagementApiException.badRequest("Tracing is not supported: set 'tracing' to false");
+            throw ManagementApiException.badRequest(
+                    "Tracing is not supported: set 'tracing' to false");
         }
     }
 

@@ -29,7 +29,8 @@ final class RabbitVhostJson {
 
     /// Applies the attributes in the body and leaves the rest unchanged. The default queue type is
     /// read separately by [#queueTypeName].
-    static VhostProfile parseProfile(RabbitJsonBody body, VhostProfile before) throws ManagementApiException {
+    static VhostProfile parseProfile(RabbitJsonBody body, VhostProfile before)
+            throws ManagementApiException {
         RabbitJsonBody metadata = metadata(body);
         String description = body.string("description");
         if (description == null) {
@@ -43,7 +44,9 @@ final class RabbitVhostJson {
     }
 
     private static RabbitJsonBody metadata(RabbitJsonBody body) {
-        return body.node("metadata") instanceof ObjectNode object ? new RabbitJsonBody(object) : RabbitJsonBody.EMPTY;
+        return body.node("metadata") instanceof ObjectNode object
+                ? new RabbitJsonBody(object)
+                : RabbitJsonBody.EMPTY;
     }
 
     /// Whether deletion protection is requested. RabbitMQ supports it since 4.0.
@@ -53,7 +56,8 @@ final class RabbitVhostJson {
     }
 
     /// Returns `null` if the body has no tags field.
-    private static @Nullable List<String> parseTags(RabbitJsonBody body) throws ManagementApiException {
+    private static @Nullable List<String> parseTags(RabbitJsonBody body)
+            throws ManagementApiException {
         JsonNode value = body.node("tags");
         if (value == null) {
             return null;

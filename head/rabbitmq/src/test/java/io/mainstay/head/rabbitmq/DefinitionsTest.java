@@ -100,7 +100,8 @@ class DefinitionsTest {
         Response loaded = node.post("/api/definitions", file);
         assertThat(loaded.status()).as(loaded.http().body()).isEqualTo(200);
         assertThat(loaded.json().path("left_out").toString())
-                .isEqualTo("[\"virtual host safe is not protected from deletion: the feature is not supported\"]");
+                .isEqualTo(
+                        "[\"virtual host safe is not protected from deletion: the feature is not supported\"]");
         // Passwords with all three hash algorithms.
         for (String user : new String[] {"u256", "u512", "umd5"}) {
             assertThat(node.call(user + ":pw", "GET", "/api/whoami", null).status())

@@ -131,7 +131,8 @@ class RabbitQueueCallsTest {
         Response fits = node.post(path, message.formatted(header.formatted("x".repeat(131_000))));
         assertThat(fits.status()).isEqualTo(200);
         for (String ttl : new String[] {"-1", "4294967296", "99999999999999999999", "1 s"}) {
-            Response refused = node.post(path, message.formatted("{\"expiration\":\"" + ttl + "\"}"));
+            Response refused =
+                    node.post(path, message.formatted("{\"expiration\":\"" + ttl + "\"}"));
             assertThat(refused.status()).isEqualTo(400);
             assertThat(refused.reason()).contains("invalid expiration '" + ttl + "'");
         }

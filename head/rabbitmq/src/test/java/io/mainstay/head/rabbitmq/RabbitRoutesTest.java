@@ -11,7 +11,8 @@ import java.util.List;
 /// Checks that the protocol's documentation page lists every route, and no others.
 class RabbitRoutesTest {
 
-    private static final Path PAGE = Path.of("../../docs/reference/protocols/rabbitmq-management.md");
+    private static final Path PAGE =
+            Path.of("../../docs/reference/protocols/rabbitmq-management.md");
 
     @Test
     void documentedRoutesMatchTheImplementation() throws Exception {

@@ -1,14 +1,14 @@
 package io.mainstay.head.seata;
 
-import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.RowLocks;
 import io.mainstay.transactions.api.RowLocks.LockOutcome.Granted;
 import io.mainstay.transactions.api.RowLocks.LockOutcome.Locked;
 import io.mainstay.transactions.api.RowLocks.LockOutcome.Unavailable;
-import io.mainstay.transactions.api.TransactionStatus;
+import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionOutcome;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+import io.mainstay.transactions.api.TransactionStatus;
 
 import java.util.List;
 import java.util.function.Consumer;
@@ -35,7 +35,8 @@ final class BranchRegistrar {
             lockAndAdd(request, client, done);
         } else if (request.type() == SeataBranchType.SAGA) {
             registerSagaStep(request, client, done);
-        } else if (request.type() == SeataBranchType.SAGA_ANNOTATION && !transactions.isFinalized()) {
+        } else if (request.type() == SeataBranchType.SAGA_ANNOTATION
+                && !transactions.isFinalized()) {
             done.accept(
                     SeataResponses.branchRejected(
                             "@CompensationBusinessAction requires format level 5: upgrade all nodes, then run 'mainstay cluster finalize'",
@@ -47,7 +48,8 @@ final class BranchRegistrar {
 
     /// The engine recovers all steps of a saga, so a step only needs an id. If the saga runs inside
     /// another transaction, the step is a branch whose second phase goes to the engine.
-    private void registerSagaStep(SeataRequest.BranchRegister request, SeataClient client, Consumer<byte[]> done) {
+    private void registerSagaStep(
+            SeataRequest.BranchRegister request, SeataClient client, Consumer<byte[]> done) {
         transactions.read(
                 request.xid(),
                 outcome -> {
@@ -61,13 +63,16 @@ final class BranchRegistrar {
                 });
     }
 
-    private void lockAndAdd(SeataRequest.BranchRegister request, SeataClient client, Consumer<byte[]> done) {
+    private void lockAndAdd(
+            SeataRequest.BranchRegister request, SeataClient client, Consumer<byte[]> done) {
         List<String> rows;
         try {
             rows = LockKeyParser.parse(request.rows());
         } catch (IllegalArgumentException tooMany) {
             done.accept(
-                    SeataResponses.branchRejected(String.valueOf(tooMany.getMessage()), SeataResponses.BRANCH_REGISTER_FAILED));
+                    SeataResponses.branchRejected(
+                            String.valueOf(tooMany.getMessage()),
+                            SeataResponses.BRANCH_REGISTER_FAILED));
             return;
         }
         if (rows.isEmpty()) {
@@ -80,16 +85,21 @@ final class BranchRegistrar {
                 rows,
                 outcome -> {
                     switch (outcome) {
-                        case Granted(List<String> newlyLocked) -> add(request, client, newlyLocked, done);
-                        case Locked conflict -> done.accept(lockConflict(conflict, request, client));
+                        case Granted(List<String> newlyLocked) ->
+                                add(request, client, newlyLocked, done);
+                        case Locked conflict ->
+                                done.accept(lockConflict(conflict, request, client));
                         case Unavailable(String message) ->
-                                done.accept(SeataResponses.branchRejected(message, SeataResponses.BRANCH_REGISTER_FAILED));
+                                done.accept(
+                                        SeataResponses.branchRejected(
+                                                message, SeataResponses.BRANCH_REGISTER_FAILED));
                     }
                 });
     }
 
     /// A client that retries with its local locks held would block the owner's rollback.
-    private byte[] lockConflict(Locked conflict, SeataRequest.BranchRegister request, SeataClient client) {
+    private byte[] lockConflict(
+            Locked conflict, SeataRequest.BranchRegister request, SeataClient client) {
         boolean failFast =
                 MANUAL_COMMIT.matcher(request.data()).find()
                         && transactions
@@ -98,12 +108,17 @@ final class BranchRegistrar {
                                 .isPresent();
         return SeataResponses.branchRejected(
                 "Row %s is locked by transaction %s".formatted(conflict.row(), conflict.gid()),
-                failFast ? SeataClient.failFastCode(client.version()) : SeataResponses.LOCK_CONFLICT);
+                failFast
+                        ? SeataClient.failFastCode(client.version())
+                        : SeataResponses.LOCK_CONFLICT);
     }
 
     /// @param newlyLocked the rows that were locked for this branch
     private void add(
-            SeataRequest.BranchRegister request, SeataClient client, List<String> newlyLocked, Consumer<byte[]> done) {
+            SeataRequest.BranchRegister request,
+            SeataClient client,
+            List<String> newlyLocked,
+            Consumer<byte[]> done) {
         long number = transactions.newNumbers(1);
         String id = Long.toString(number);
         String resource =
@@ -112,19 +127,24 @@ final class BranchRegistrar {
         boolean isRemoteAction =
                 request.type() == SeataBranchType.TCC && !client.resources().contains(resource);
         String application = isRemoteAction ? "" : client.application();
-        BranchLeg leg = BranchLeg.to(new SeataBranchTarget(request.type(), application, resource, origin).toString());
+        BranchLeg leg =
+                BranchLeg.to(
+                        new SeataBranchTarget(request.type(), application, resource, origin)
+                                .toString());
         transactions.addBranch(
                 request.xid(),
                 new TransactionBranch(id, request.data(), List.of(), leg, leg),
                 outcome -> {
                     if (outcome instanceof TransactionOutcome.Done) {
                         done.accept(SeataResponses.branchRegistered(number));
-                    } else if (outcome instanceof TransactionOutcome.Conflict(var transaction, var _)
+                    } else if (outcome
+                                    instanceof TransactionOutcome.Conflict(var transaction, var _)
                             && transaction.branch(id).isPresent()) {
                         add(request, client, newlyLocked, done);
                     } else {
                         // After an unknown outcome the branch may exist, and needs its rows.
-                        if (!newlyLocked.isEmpty() && !(outcome instanceof TransactionOutcome.Unknown)) {
+                        if (!newlyLocked.isEmpty()
+                                && !(outcome instanceof TransactionOutcome.Unknown)) {
                             locks.release(request.resource(), request.xid(), newlyLocked);
                         }
                         done.accept(rejected(outcome));
@@ -177,13 +197,16 @@ final class BranchRegistrar {
     /// Reads the transaction of a report. The outcome is a conflict unless it has the branch and
     /// the client may report on it.
     void readReported(
-            SeataRequest.BranchReport report, SeataClient client, Consumer<TransactionOutcome> done) {
+            SeataRequest.BranchReport report,
+            SeataClient client,
+            Consumer<TransactionOutcome> done) {
         String id = Long.toString(report.branch());
         transactions.read(
                 report.xid(),
                 outcome -> {
                     if (outcome instanceof TransactionOutcome.Done(var transaction)
-                            && transaction.branch(id)
+                            && transaction
+                                    .branch(id)
                                     .filter(branch -> client.mayReport(branch.forward().target()))
                                     .isEmpty()) {
                         String message =
@@ -202,7 +225,8 @@ final class BranchRegistrar {
             case TransactionOutcome.Done _ -> SeataResponses.reportSuccess();
             case TransactionOutcome.NotFound _ ->
                     SeataResponses.reportFailure(problem, SeataResponses.TRANSACTION_NOT_FOUND);
-            case TransactionOutcome.Conflict _ -> SeataResponses.reportFailure(problem, SeataResponses.BRANCH_NOT_FOUND);
+            case TransactionOutcome.Conflict _ ->
+                    SeataResponses.reportFailure(problem, SeataResponses.BRANCH_NOT_FOUND);
             default -> SeataResponses.reportFailure(problem, SeataResponses.REPORT_FAILED);
         };
     }
@@ -216,6 +240,9 @@ final class BranchRegistrar {
             return;
         }
         locks.checkLockable(
-                query.resource(), query.xid(), rows, isLockable -> done.accept(SeataResponses.lockQueryResult(isLockable)));
+                query.resource(),
+                query.xid(),
+                rows,
+                isLockable -> done.accept(SeataResponses.lockQueryResult(isLockable)));
     }
 }

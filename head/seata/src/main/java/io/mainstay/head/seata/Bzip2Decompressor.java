@@ -54,7 +54,8 @@ final class Bzip2Decompressor {
         @Override
         protected ByteBuf newHeapBuffer(int initialCapacity, int maxCapacity) {
             if (blocks.size() == MAX_BLOCKS) {
-                throw new IllegalArgumentException("the data has more than " + MAX_BLOCKS + " blocks");
+                throw new IllegalArgumentException(
+                        "the data has more than " + MAX_BLOCKS + " blocks");
             }
             int remaining = maxBytes - blocks.stream().mapToInt(ByteBuf::writerIndex).sum();
             blocks.add(Unpooled.buffer(Math.min(initialCapacity, remaining), remaining));

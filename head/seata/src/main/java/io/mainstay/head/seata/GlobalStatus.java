@@ -43,7 +43,8 @@ final class GlobalStatus {
                 }
                 yield isTimeout ? TIMEOUT_ROLLBACK_RETRYING : ROLLBACK_RETRYING;
             }
-            case FAILED -> transaction.isStopped() ? failed : isTimeout ? TIMEOUT_ROLLBACKED : ROLLBACKED;
+            case FAILED ->
+                    transaction.isStopped() ? failed : isTimeout ? TIMEOUT_ROLLBACKED : ROLLBACKED;
         };
     }
 }

@@ -1,17 +1,17 @@
 package io.mainstay.head.seata;
 
-import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.BranchCall;
-import io.mainstay.transactions.api.TransactionDraft;
-import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.BranchLeg;
-import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.BranchOperation;
-import io.mainstay.transactions.api.TransactionStatus;
-import io.mainstay.transactions.api.TransactionOutcome;
+import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.TransactionDraft;
+import io.mainstay.transactions.api.TransactionMode;
+import io.mainstay.transactions.api.TransactionOutcome;
+import io.mainstay.transactions.api.TransactionStatus;
 
 import org.jspecify.annotations.Nullable;
 
@@ -63,14 +63,21 @@ final class SagaRecovery {
     private static TransactionBranch engine(SeataClient client) {
         BranchLeg leg =
                 BranchLeg.to(
-                        new SeataBranchTarget(SeataBranchType.SAGA, client.application(), client.sagaResource())
+                        new SeataBranchTarget(
+                                        SeataBranchType.SAGA,
+                                        client.application(),
+                                        client.sagaResource())
                                 .toString());
-        return new TransactionBranch(TransactionBranch.ENGINE_ID, AFTER_TIMEOUT, List.of(), leg, leg);
+        return new TransactionBranch(
+                TransactionBranch.ENGINE_ID, AFTER_TIMEOUT, List.of(), leg, leg);
     }
 
     /// Handles a global report. Changes nothing if the transaction is not a saga: a saga nested in
     /// another transaction also reports, and must not decide the outer transaction.
-    void report(SeataRequest.GlobalReport report, SeataClient client, Consumer<TransactionOutcome> done) {
+    void report(
+            SeataRequest.GlobalReport report,
+            SeataClient client,
+            Consumer<TransactionOutcome> done) {
         String xid = report.xid();
         TransactionStatus status =
                 switch (report.status()) {
@@ -88,7 +95,8 @@ final class SagaRecovery {
                         record(transaction, status, done);
                     } else {
                         // A node of 0.2.0 began it.
-                        transactions.register(xid, engine(client), _ -> decide(transaction, status, done));
+                        transactions.register(
+                                xid, engine(client), _ -> decide(transaction, status, done));
                     }
                 };
         transactions
@@ -98,7 +106,8 @@ final class SagaRecovery {
                         () -> transactions.read(xid, onRead));
     }
 
-    private void record(GlobalTransaction saga, TransactionStatus status, Consumer<TransactionOutcome> done) {
+    private void record(
+            GlobalTransaction saga, TransactionStatus status, Consumer<TransactionOutcome> done) {
         if (transactions.isFinalized()) {
             transactions.reportSaga(saga.gid(), status, reason(status), done);
         } else {
@@ -111,10 +120,14 @@ final class SagaRecovery {
     }
 
     /// Records a report with the commands of format level 4.
-    private void decide(GlobalTransaction saga, TransactionStatus status, Consumer<TransactionOutcome> done) {
+    private void decide(
+            GlobalTransaction saga, TransactionStatus status, Consumer<TransactionOutcome> done) {
         String xid = saga.gid();
         if (status == TransactionStatus.SUCCEEDED || status == TransactionStatus.SUBMITTED) {
-            transactions.submit(new TransactionDraft(xid, TransactionMode.XA, saga.policy(), "", "", "", List.of()), done);
+            transactions.submit(
+                    new TransactionDraft(
+                            xid, TransactionMode.XA, saga.policy(), "", "", "", List.of()),
+                    done);
             return;
         }
         transactions.abort(
@@ -124,7 +137,10 @@ final class SagaRecovery {
                     if (outcome instanceof TransactionOutcome.Conflict) {
                         // A further commit would resume a saga that has compensated steps.
                         String reason = reason(status) + " after it was resumed; check its state";
-                        transactions.operate(xid, new OperatorRequest(OperatorAction.STOP, "", "", reason), done);
+                        transactions.operate(
+                                xid,
+                                new OperatorRequest(OperatorAction.STOP, "", "", reason),
+                                done);
                     } else {
                         done.accept(outcome);
                     }
@@ -165,10 +181,13 @@ final class SagaRecovery {
     private static @Nullable TransactionStatus newDirection(BranchOperation op, int branchStatus) {
         if (op == BranchOperation.ROLLBACK) {
             // The state machine's RecoverStrategy is Forward.
-            return branchStatus == SeataBranchResponse.COMMIT_FAILED ? TransactionStatus.SUBMITTED : null;
+            return branchStatus == SeataBranchResponse.COMMIT_FAILED
+                    ? TransactionStatus.SUBMITTED
+                    : null;
         }
         return switch (branchStatus) {
-            case SeataBranchResponse.ROLLED_BACK, SeataBranchResponse.PHASE_ONE_FAILED -> TransactionStatus.FAILED;
+            case SeataBranchResponse.ROLLED_BACK, SeataBranchResponse.PHASE_ONE_FAILED ->
+                    TransactionStatus.FAILED;
             case SeataBranchResponse.ROLLBACK_FAILED -> TransactionStatus.ABORTING;
             default -> null;
         };

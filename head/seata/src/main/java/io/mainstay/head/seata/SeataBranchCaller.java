@@ -1,13 +1,13 @@
 package io.mainstay.head.seata;
 
-import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchCaller;
+import io.mainstay.transactions.api.BranchOperation;
 import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.GlobalTransaction;
-import io.mainstay.transactions.api.BranchOperation;
-import io.mainstay.transactions.api.TransactionKind;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.TransactionKind;
 
 import java.util.List;
 import java.util.Optional;
@@ -59,7 +59,8 @@ record SeataBranchCaller(
                 done.accept(CallResult.SUCCESS);
             } else {
                 byte[] rollback = request(BranchOperation.ROLLBACK, call, target, "");
-                found.getFirst().sendBranchRequest(rollback, call, _ -> done.accept(CallResult.SUCCESS));
+                found.getFirst()
+                        .sendBranchRequest(rollback, call, _ -> done.accept(CallResult.SUCCESS));
             }
             return;
         }
@@ -67,7 +68,8 @@ record SeataBranchCaller(
             done.accept(
                     CallResult.unknown(
                             target.isRemoteAction()
-                                    ? "no connected application has registered resource " + target.resource()
+                                    ? "no connected application has registered resource "
+                                            + target.resource()
                                     : "no connected instance of application %s has registered resource %s"
                                             .formatted(target.application(), target.resource())));
             return;
@@ -90,8 +92,12 @@ record SeataBranchCaller(
                 });
     }
 
-    private static byte[] request(BranchOperation op, BranchCall call, SeataBranchTarget target, String data) {
-        return new SeataFields.Writer(op == BranchOperation.COMMIT ? SeataMessageType.BRANCH_COMMIT : SeataMessageType.BRANCH_ROLLBACK)
+    private static byte[] request(
+            BranchOperation op, BranchCall call, SeataBranchTarget target, String data) {
+        return new SeataFields.Writer(
+                        op == BranchOperation.COMMIT
+                                ? SeataMessageType.BRANCH_COMMIT
+                                : SeataMessageType.BRANCH_ROLLBACK)
                 .string(call.gid())
                 .number(Long.parseLong(call.branch()), Long.BYTES)
                 .number(target.type().number(), 1)

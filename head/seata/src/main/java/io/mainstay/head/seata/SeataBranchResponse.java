@@ -1,8 +1,8 @@
 package io.mainstay.head.seata;
 
+import io.mainstay.transactions.api.BranchOperation;
 import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.CallResult.Kind;
-import io.mainstay.transactions.api.BranchOperation;
 
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -39,7 +39,8 @@ record SeataBranchResponse(int status, String problem) {
     static SeataBranchResponse read(ByteBuffer in) {
         try {
             int kind = in.getShort();
-            if (kind != SeataMessageType.BRANCH_COMMIT + 1 && kind != SeataMessageType.BRANCH_ROLLBACK + 1) {
+            if (kind != SeataMessageType.BRANCH_COMMIT + 1
+                    && kind != SeataMessageType.BRANCH_ROLLBACK + 1) {
                 return none("the application responded with message type " + kind);
             }
             boolean isSuccess = in.get() == 1;

@@ -1,17 +1,17 @@
 package io.mainstay.head.seata;
 
 import io.mainstay.platform.Clock;
+import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+import io.mainstay.transactions.api.RowLocks;
 import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
-import io.mainstay.transactions.api.GlobalTransaction;
-import io.mainstay.transactions.api.TransactionMode;
-import io.mainstay.transactions.api.RowLocks;
-import io.mainstay.transactions.api.TransactionStatus;
-import io.mainstay.transactions.api.TransactionPolicy;
 import io.mainstay.transactions.api.TransactionKind;
+import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionOutcome.Reason;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+import io.mainstay.transactions.api.TransactionPolicy;
+import io.mainstay.transactions.api.TransactionStatus;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,7 +40,11 @@ final class SeataCalls {
     private final SagaRecovery sagas;
     private final BranchRegistrar branches;
 
-    SeataCalls(GlobalTransactionCoordinator transactions, RowLocks locks, Clock clock, SagaRecovery sagas) {
+    SeataCalls(
+            GlobalTransactionCoordinator transactions,
+            RowLocks locks,
+            Clock clock,
+            SagaRecovery sagas) {
         this.transactions = transactions;
         this.locks = locks;
         this.clock = clock;
@@ -80,13 +84,16 @@ final class SeataCalls {
             case SeataRequest.BranchReport report -> branches.report(report, client, done);
             case SeataRequest.LockQuery query -> branches.queryLocks(query, done);
             case SeataRequest.Merged(List<SeataRequest> all) -> handleMerged(all, client, done);
-            case SeataRequest.Register _ -> throw new IllegalArgumentException("a registration is not allowed inside a merged message");
+            case SeataRequest.Register _ ->
+                    throw new IllegalArgumentException(
+                            "a registration is not allowed inside a merged message");
         }
     }
 
     /// Aborts the transaction of an XA branch that could not be prepared. The client prepares when
     /// the connection is closed, where Spring ignores exceptions, so the TM would still commit.
-    private void abortUnprepared(SeataRequest.BranchReport report, SeataClient client, Runnable done) {
+    private void abortUnprepared(
+            SeataRequest.BranchReport report, SeataClient client, Runnable done) {
         String id = Long.toString(report.branch());
         String reason = "the XA branch " + id + " could not be prepared";
         withRetries(
@@ -134,7 +141,14 @@ final class SeataCalls {
                         0,
                         0,
                         defaults.headers());
-        return new TransactionDraft(xid, TransactionMode.XA, policy, TransactionKind.SEATA, name, application, List.of());
+        return new TransactionDraft(
+                xid,
+                TransactionMode.XA,
+                policy,
+                TransactionKind.SEATA,
+                name,
+                application,
+                List.of());
     }
 
     private void begin(SeataRequest.Begin begin, SeataClient client, Consumer<byte[]> done) {
@@ -225,15 +239,19 @@ final class SeataCalls {
                 });
     }
 
-    private void commit(String xid, TransactionMode mode, SeataClient client, Consumer<byte[]> done) {
-        TransactionDraft draft = new TransactionDraft(xid, mode, transactions.defaultPolicy(), "", "", "", List.of());
+    private void commit(
+            String xid, TransactionMode mode, SeataClient client, Consumer<byte[]> done) {
+        TransactionDraft draft =
+                new TransactionDraft(
+                        xid, mode, transactions.defaultPolicy(), "", "", "", List.of());
         withRetries(
                 client,
                 callback -> transactions.submit(draft, callback),
                 outcome -> {
                     if (outcome instanceof TransactionOutcome.Done(var transaction)) {
                         onCommitted(transaction, done);
-                    } else if (outcome instanceof TransactionOutcome.Conflict(var transaction, var _)
+                    } else if (outcome
+                                    instanceof TransactionOutcome.Conflict(var transaction, var _)
                             && mode == TransactionMode.XA
                             && transaction.mode() == TransactionMode.STATE_MACHINE) {
                         commit(xid, TransactionMode.STATE_MACHINE, client, done);
@@ -248,8 +266,10 @@ final class SeataCalls {
     /// not wait for them.
     private void onCommitted(GlobalTransaction transaction, Consumer<byte[]> done) {
         // A saga may still be compensated, and keeps its row locks until it has ended.
-        if (!transaction.hasEngine() && releaseLocks(transaction) == transaction.branches().size()) {
-            done.accept(SeataResponses.globalStatus(SeataMessageType.COMMIT, GlobalStatus.COMMITTED));
+        if (!transaction.hasEngine()
+                && releaseLocks(transaction) == transaction.branches().size()) {
+            done.accept(
+                    SeataResponses.globalStatus(SeataMessageType.COMMIT, GlobalStatus.COMMITTED));
         } else {
             awaitEnd(SeataMessageType.COMMIT, transaction.gid(), done);
         }
@@ -260,11 +280,18 @@ final class SeataCalls {
                 xid,
                 MAX_WAIT,
                 found -> {
-                    found.filter(transaction -> transaction.status() == TransactionStatus.FAILED).ifPresent(this::releaseLocks);
+                    found.filter(transaction -> transaction.status() == TransactionStatus.FAILED)
+                            .ifPresent(this::releaseLocks);
                     done.accept(
                             SeataResponses.globalStatus(
                                     type,
-                                    found.map(transaction -> GlobalStatus.of(transaction, type == SeataMessageType.COMMIT))
+                                    found.map(
+                                                    transaction ->
+                                                            GlobalStatus.of(
+                                                                    transaction,
+                                                                    type
+                                                                            == SeataMessageType
+                                                                                    .COMMIT))
                                             .orElse(GlobalStatus.FINISHED)));
                 });
     }

@@ -58,6 +58,8 @@ record SeataClient(
         if (major >= 2) {
             return 20;
         }
-        return major == 1 && Integer.parseInt(parts.group(2)) >= 5 ? 19 : SeataResponses.LOCK_CONFLICT;
+        return major == 1 && Integer.parseInt(parts.group(2)) >= 5
+                ? 19
+                : SeataResponses.LOCK_CONFLICT;
     }
 }

@@ -112,7 +112,9 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
             return null;
         }
         if (SeataFrame.isTorn(in)) {
-            failPending(SeataFrame.skipTorn(in), "the application failed to encode its response; see its log");
+            failPending(
+                    SeataFrame.skipTorn(in),
+                    "the application failed to encode its response; see its log");
             return null;
         }
         Object decoded = super.decode(channel, in);
@@ -162,9 +164,13 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
         } else if (registeredClient == null) {
             throw new IllegalArgumentException("the client sent a request before it registered");
         } else if (!login.allows(request)) {
-            throw new IllegalArgumentException("an RM without a token sent a request that only a TM may send");
+            throw new IllegalArgumentException(
+                    "an RM without a token sent a request that only a TM may send");
         } else {
-            calls.handle(request, registeredClient, response -> runOnLoop(() -> write(frame.toResponse(response))));
+            calls.handle(
+                    request,
+                    registeredClient,
+                    response -> runOnLoop(() -> write(frame.toResponse(response))));
         }
     }
 
@@ -221,7 +227,10 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
                 return;
             }
         }
-        write(frame.toResponse(SeataResponses.registerResult(register.isRm(), isAccepted, SeataHeadFactory.VERSION)));
+        write(
+                frame.toResponse(
+                        SeataResponses.registerResult(
+                                register.isRm(), isAccepted, SeataHeadFactory.VERSION)));
         if (!isAccepted) {
             onShutdown();
         }
@@ -246,7 +255,15 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
 
     /// Sends a request that has no response. Any thread.
     void sendOneWay(byte[] body) {
-        runOnLoop(() -> write(new SeataFrame(SeataFrame.ONE_WAY, SeataFrame.SEATA, (byte) 0, ++lastId, body)));
+        runOnLoop(
+                () ->
+                        write(
+                                new SeataFrame(
+                                        SeataFrame.ONE_WAY,
+                                        SeataFrame.SEATA,
+                                        (byte) 0,
+                                        ++lastId,
+                                        body)));
     }
 
     /// Sends a branch commit or rollback to the application. Any thread.
@@ -262,7 +279,10 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
     }
 
     private void sendBranchRequest(
-            ChannelHandlerContext current, byte[] body, BranchCall call, Consumer<SeataBranchResponse> done) {
+            ChannelHandlerContext current,
+            byte[] body,
+            BranchCall call,
+            Consumer<SeataBranchResponse> done) {
         if (!current.channel().isActive()) {
             done.accept(SeataBranchResponse.none("the connection is closed"));
             return;
@@ -351,7 +371,9 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
         ownResources.forEach(resource -> resources.remove(resource, this));
         Map<Integer, PendingBranchRequest> pending = new HashMap<>(pendingRequests);
         pendingRequests.clear();
-        pending.values().forEach(each -> each.complete(SeataBranchResponse.none("the connection was lost")));
+        pending.values()
+                .forEach(
+                        each -> each.complete(SeataBranchResponse.none("the connection was lost")));
         super.channelInactive(channel);
     }
 

@@ -26,7 +26,8 @@ final class SeataFields {
         }
         if (length > in.remaining()) {
             throw new IllegalArgumentException(
-                    "string length %d exceeds the %d remaining bytes".formatted(length, in.remaining()));
+                    "string length %d exceeds the %d remaining bytes"
+                            .formatted(length, in.remaining()));
         }
         byte[] bytes = new byte[length];
         in.get(bytes);

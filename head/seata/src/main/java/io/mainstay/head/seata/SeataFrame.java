@@ -43,7 +43,8 @@ record SeataFrame(byte type, byte serializer, byte compressor, int id, byte[] bo
         int bytes = in.readableBytes();
         return bytes < Short.BYTES
                 || hasMagicAt(in, 0)
-                        && (bytes < HEADER_BYTES || isResponse(in) && bytes < HEADER_BYTES + Short.BYTES);
+                        && (bytes < HEADER_BYTES
+                                || isResponse(in) && bytes < HEADER_BYTES + Short.BYTES);
     }
 
     /// Whether the buffer starts with a torn response, which the client failed to encode: a header
@@ -78,9 +79,12 @@ record SeataFrame(byte type, byte serializer, byte compressor, int id, byte[] bo
         byte serializer = in.readByte();
         byte compressor = in.readByte();
         int id = in.readInt();
-        if (headerLength < HEADER_BYTES || headerLength > length || length != in.writerIndex() - start) {
+        if (headerLength < HEADER_BYTES
+                || headerLength > length
+                || length != in.writerIndex() - start) {
             throw new IllegalArgumentException(
-                    "invalid frame: total length %d, header length %d".formatted(length, headerLength));
+                    "invalid frame: total length %d, header length %d"
+                            .formatted(length, headerLength));
         }
         // Skip the optional key-value pairs at the end of the header.
         in.readerIndex(start + headerLength);

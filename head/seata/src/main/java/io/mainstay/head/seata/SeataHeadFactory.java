@@ -1,8 +1,8 @@
 package io.mainstay.head.seata;
 
-import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
+import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.head.base.AddressAnnouncer;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
@@ -13,8 +13,8 @@ import io.mainstay.head.tcp.TcpLimits;
 import io.mainstay.head.tcp.TcpPort;
 import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.platform.Clock;
-import io.mainstay.transactions.api.RowLocks;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+import io.mainstay.transactions.api.RowLocks;
 
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +69,8 @@ public final class SeataHeadFactory implements HeadFactory {
 
     @Override
     public Head start(HeadContext context) throws IOException {
-        GlobalTransactionCoordinator transactions = context.services().get(GlobalTransactionCoordinator.class);
+        GlobalTransactionCoordinator transactions =
+                context.services().get(GlobalTransactionCoordinator.class);
         SettingValues settings = context.settings();
         Clock clock = context.platform().clock();
         SeataResourceRegistry resources = new SeataResourceRegistry();
@@ -78,7 +79,10 @@ public final class SeataHeadFactory implements HeadFactory {
         transactions.registerCaller(
                 SeataBranchTarget.SCHEME,
                 new SeataBranchCaller(
-                        transactions, resources, sagas, new UnknownXaBranchTracker(clock::nanoTime)));
+                        transactions,
+                        resources,
+                        sagas,
+                        new UnknownXaBranchTracker(clock::nanoTime)));
         SeataCalls calls =
                 new SeataCalls(transactions, context.services().get(RowLocks.class), clock, sagas);
         SeataAddress advertised = SeataAddress.parse(settings.text(SeataSettings.ADVERTISED_HOST));

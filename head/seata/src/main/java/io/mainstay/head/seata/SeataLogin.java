@@ -1,8 +1,8 @@
 package io.mainstay.head.seata;
 
-import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
+import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.seata.TmRmPairing.Identity;
 
 import org.jspecify.annotations.Nullable;
@@ -91,7 +91,10 @@ final class SeataLogin {
     boolean allows(SeataRequest request) {
         return !isRestricted()
                 || switch (request) {
-                    case SeataRequest.BranchRegister _, SeataRequest.BranchReport _, SeataRequest.LockQuery _ -> true;
+                    case SeataRequest.BranchRegister _,
+                            SeataRequest.BranchReport _,
+                            SeataRequest.LockQuery _ ->
+                            true;
                     case SeataRequest.Merged merged -> merged.all().stream().allMatch(this::allows);
                     default -> false;
                 };

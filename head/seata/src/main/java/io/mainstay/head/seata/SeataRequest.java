@@ -39,7 +39,8 @@ sealed interface SeataRequest {
 
     /// @param rows in the format `table:key,key;table:key`
     /// @param data returned to the client with the branch commit or rollback
-    record BranchRegister(String xid, SeataBranchType type, String resource, String rows, String data)
+    record BranchRegister(
+            String xid, SeataBranchType type, String resource, String rows, String data)
             implements SeataRequest {}
 
     /// @param status Seata's branch status
@@ -80,7 +81,8 @@ sealed interface SeataRequest {
                 int status = in.get();
                 // The resource is known from the registration.
                 string(in);
-                yield new BranchReport(xid, branch, status, longString(in), SeataBranchType.of(in.get()));
+                yield new BranchReport(
+                        xid, branch, status, longString(in), SeataBranchType.of(in.get()));
             }
             case SeataMessageType.MERGED -> merged(in);
             default -> throw new IllegalArgumentException("unknown request type " + type);
@@ -105,7 +107,12 @@ sealed interface SeataRequest {
     }
 
     private static BranchRegister branch(ByteBuffer in) {
-        return new BranchRegister(string(in), SeataBranchType.of(in.get()), string(in), longString(in), longString(in));
+        return new BranchRegister(
+                string(in),
+                SeataBranchType.of(in.get()),
+                string(in),
+                longString(in),
+                longString(in));
     }
 
     private static Merged merged(ByteBuffer in) {
@@ -115,7 +122,8 @@ sealed interface SeataRequest {
         for (int i = 0; i < count; i++) {
             int type = in.getShort();
             if (type == SeataMessageType.MERGED) {
-                throw new IllegalArgumentException("a merged message contains another merged message");
+                throw new IllegalArgumentException(
+                        "a merged message contains another merged message");
             }
             all.add(read(type, in));
         }

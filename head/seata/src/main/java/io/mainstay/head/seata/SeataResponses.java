@@ -41,7 +41,10 @@ final class SeataResponses {
     }
 
     static byte[] beginFailure(String message) {
-        return failure(SeataMessageType.BEGIN, message, BEGIN_FAILED).string("").string("").toByteArray();
+        return failure(SeataMessageType.BEGIN, message, BEGIN_FAILED)
+                .string("")
+                .string("")
+                .toByteArray();
     }
 
     /// Encodes the response to a global commit, rollback, status or report request.
@@ -54,7 +57,9 @@ final class SeataResponses {
     }
 
     static byte[] branchRejected(String message, int code) {
-        return failure(SeataMessageType.BRANCH_REGISTER, message, code).number(0, Long.BYTES).toByteArray();
+        return failure(SeataMessageType.BRANCH_REGISTER, message, code)
+                .number(0, Long.BYTES)
+                .toByteArray();
     }
 
     static byte[] reportSuccess() {
@@ -66,11 +71,15 @@ final class SeataResponses {
     }
 
     static byte[] lockQueryFailure(String message) {
-        return failure(SeataMessageType.LOCK_QUERY, message, UNKNOWN).number(0, Short.BYTES).toByteArray();
+        return failure(SeataMessageType.LOCK_QUERY, message, UNKNOWN)
+                .number(0, Short.BYTES)
+                .toByteArray();
     }
 
     static byte[] lockQueryResult(boolean isLockable) {
-        return success(SeataMessageType.LOCK_QUERY).number(isLockable ? 1 : 0, Short.BYTES).toByteArray();
+        return success(SeataMessageType.LOCK_QUERY)
+                .number(isLockable ? 1 : 0, Short.BYTES)
+                .toByteArray();
     }
 
     /// Encodes the responses to a merged request, in request order.

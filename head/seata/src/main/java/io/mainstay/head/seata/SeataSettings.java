@@ -1,9 +1,9 @@
 package io.mainstay.head.seata;
 
-import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
+import io.mainstay.common.setting.SettingViolation;
 
 import java.util.ArrayList;
 import java.util.List;

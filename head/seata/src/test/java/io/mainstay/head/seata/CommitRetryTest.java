@@ -3,10 +3,10 @@ package io.mainstay.head.seata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.platform.Clock;
-import io.mainstay.transactions.api.RowLocks;
-import io.mainstay.transactions.api.TransactionPolicy;
-import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+import io.mainstay.transactions.api.RowLocks;
+import io.mainstay.transactions.api.TransactionOutcome;
+import io.mainstay.transactions.api.TransactionPolicy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

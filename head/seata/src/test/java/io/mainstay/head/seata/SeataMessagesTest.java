@@ -3,9 +3,9 @@ package io.mainstay.head.seata;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mainstay.transactions.api.BranchOperation;
 import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.CallResult.Kind;
-import io.mainstay.transactions.api.BranchOperation;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
@@ -35,7 +35,8 @@ class SeataMessagesTest {
     @Test
     void aFrameIsReadAsItWasWritten() {
         ByteBuf bytes = Unpooled.buffer();
-        new SeataFrame(SeataFrame.REQUEST, SeataFrame.SEATA, (byte) 0, 42, new byte[] {7, 8}).write(bytes);
+        new SeataFrame(SeataFrame.REQUEST, SeataFrame.SEATA, (byte) 0, 42, new byte[] {7, 8})
+                .write(bytes);
         assertThat(bytes.readableBytes()).isEqualTo(18);
         SeataFrame read = SeataFrame.read(bytes);
         assertThat(read.id()).isEqualTo(42);
@@ -45,7 +46,8 @@ class SeataMessagesTest {
     @Test
     void version2HasTheSameLayoutAndVersion0IsRejected() {
         ByteBuf bytes = Unpooled.buffer();
-        new SeataFrame(SeataFrame.REQUEST, SeataFrame.SEATA, (byte) 0, 42, new byte[] {7, 8}).write(bytes);
+        new SeataFrame(SeataFrame.REQUEST, SeataFrame.SEATA, (byte) 0, 42, new byte[] {7, 8})
+                .write(bytes);
         assertThat(SeataFrame.read(bytes.copy().setByte(2, 2)).body()).containsExactly(7, 8);
         assertThatThrownBy(() -> SeataFrame.read(bytes.setByte(2, 0)))
                 .isInstanceOf(IllegalArgumentException.class);
@@ -55,10 +57,12 @@ class SeataMessagesTest {
     @Test
     void tornResponseIsSkipped() {
         ByteBuf bytes = Unpooled.buffer();
-        new SeataFrame(SeataFrame.RESPONSE, SeataFrame.SEATA, (byte) 0, 7, new byte[0]).write(bytes);
+        new SeataFrame(SeataFrame.RESPONSE, SeataFrame.SEATA, (byte) 0, 7, new byte[0])
+                .write(bytes);
         bytes.setInt(3, 5_000_000);
         assertThat(SeataFrame.isTooShort(bytes)).isTrue();
-        new SeataFrame(SeataFrame.REQUEST, SeataFrame.SEATA, (byte) 0, 42, new byte[] {7, 8}).write(bytes);
+        new SeataFrame(SeataFrame.REQUEST, SeataFrame.SEATA, (byte) 0, 42, new byte[] {7, 8})
+                .write(bytes);
         assertThat(SeataFrame.isTooShort(bytes)).isFalse();
         assertThat(SeataFrame.isTorn(bytes)).isTrue();
         assertThat(SeataFrame.skipTorn(bytes)).isEqualTo(7);
@@ -82,7 +86,8 @@ class SeataMessagesTest {
     }
 
     private static CallResult result(int status, BranchOperation op) {
-        return SeataBranchResponse.read(ByteBuffer.wrap(rolledBack(status))).result(SeataBranchType.XA, op);
+        return SeataBranchResponse.read(ByteBuffer.wrap(rolledBack(status)))
+                .result(SeataBranchType.XA, op);
     }
 
     @Test
@@ -152,20 +157,35 @@ class SeataMessagesTest {
 
     @Test
     void requestsAreDecoded() {
-        assertThat(read(new SeataFields.Writer(SeataMessageType.BEGIN).number(60_000, 4).string("order").toByteArray()))
+        assertThat(
+                        read(
+                                new SeataFields.Writer(SeataMessageType.BEGIN)
+                                        .number(60_000, 4)
+                                        .string("order")
+                                        .toByteArray()))
                 .isEqualTo(new SeataRequest.Begin(60_000, "order"));
-        assertThat(read(new SeataFields.Writer(SeataMessageType.COMMIT).string("n:1:7").string("").toByteArray()))
+        assertThat(
+                        read(
+                                new SeataFields.Writer(SeataMessageType.COMMIT)
+                                        .string("n:1:7")
+                                        .string("")
+                                        .toByteArray()))
                 .isEqualTo(new SeataRequest.Commit("n:1:7"));
         assertThat(read(branch(SeataMessageType.BRANCH_REGISTER).toByteArray()))
                 .isEqualTo(
                         new SeataRequest.BranchRegister(
                                 "n:1:7", SeataBranchType.AT, "jdbc:x", "stock:1,2;sold:3", "{}"));
-        assertThat(LockKeyParser.parse("stock:1,2;sold:3")).containsExactly("stock:1", "stock:2", "sold:3");
+        assertThat(LockKeyParser.parse("stock:1,2;sold:3"))
+                .containsExactly("stock:1", "stock:2", "sold:3");
     }
 
     @Test
     void mergedRequestsKeepTheirOrder() {
-        byte[] status = new SeataFields.Writer(SeataMessageType.STATUS).string("n:1:7").string("").toByteArray();
+        byte[] status =
+                new SeataFields.Writer(SeataMessageType.STATUS)
+                        .string("n:1:7")
+                        .string("")
+                        .toByteArray();
         byte[] merged =
                 new SeataFields.Writer(SeataMessageType.MERGED)
                         .number(2 + 2 * status.length, 4)
@@ -177,7 +197,8 @@ class SeataMessagesTest {
                 .isEqualTo(
                         new SeataRequest.Merged(
                                 List.of(
-                                        new SeataRequest.LockQuery("n:1:7", "jdbc:x", "stock:1,2;sold:3"),
+                                        new SeataRequest.LockQuery(
+                                                "n:1:7", "jdbc:x", "stock:1,2;sold:3"),
                                         new SeataRequest.Status("n:1:7"))));
     }
 
@@ -185,20 +206,37 @@ class SeataMessagesTest {
     void malformedRequestsAreRejected() {
         assertThatThrownBy(() -> read(new SeataFields.Writer(99).toByteArray()))
                 .hasMessageContaining("unknown request type 99");
-        assertThatThrownBy(() -> read(new SeataFields.Writer(SeataMessageType.COMMIT).number(500, 2).toByteArray()))
+        assertThatThrownBy(
+                        () ->
+                                read(
+                                        new SeataFields.Writer(SeataMessageType.COMMIT)
+                                                .number(500, 2)
+                                                .toByteArray()))
                 .hasMessageContaining("string length 500 exceeds the 0 remaining bytes");
-        assertThatThrownBy(() -> read(new SeataFields.Writer(SeataMessageType.BEGIN).number(1, 1).toByteArray()))
+        assertThatThrownBy(
+                        () ->
+                                read(
+                                        new SeataFields.Writer(SeataMessageType.BEGIN)
+                                                .number(1, 1)
+                                                .toByteArray()))
                 .hasMessageContaining("is truncated");
         byte[] twice =
-                new SeataFields.Writer(SeataMessageType.MERGED).number(0, 4).number(1, 2).number(SeataMessageType.MERGED, 2).toByteArray();
-        assertThatThrownBy(() -> read(twice)).hasMessageContaining("contains another merged message");
+                new SeataFields.Writer(SeataMessageType.MERGED)
+                        .number(0, 4)
+                        .number(1, 2)
+                        .number(SeataMessageType.MERGED, 2)
+                        .toByteArray();
+        assertThatThrownBy(() -> read(twice))
+                .hasMessageContaining("contains another merged message");
     }
 
     @Test
     void targetEncodesAnyResourceName() {
-        SeataBranchTarget target = new SeataBranchTarget(SeataBranchType.AT, "", "jdbc:mariadb://h:1/a b?x=ä/ü");
+        SeataBranchTarget target =
+                new SeataBranchTarget(SeataBranchType.AT, "", "jdbc:mariadb://h:1/a b?x=ä/ü");
         assertThat(SeataBranchTarget.of(target.toString()).resource()).isEqualTo(target.resource());
-        SeataBranchTarget withClient = new SeataBranchTarget(SeataBranchType.XA, "shop", "jdbc:x?client=y", "::1:4000");
+        SeataBranchTarget withClient =
+                new SeataBranchTarget(SeataBranchType.XA, "shop", "jdbc:x?client=y", "::1:4000");
         assertThat(SeataBranchTarget.of(withClient.toString())).isEqualTo(withClient);
     }
 }

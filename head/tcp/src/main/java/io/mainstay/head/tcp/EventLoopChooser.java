@@ -11,7 +11,8 @@ import java.util.function.IntSupplier;
 ///
 /// @param initialLoops the number of loops used at first, at least 1
 /// @param openSockets the current number of open sockets
-record EventLoopChooser(int initialLoops, IntSupplier openSockets) implements EventExecutorChooserFactory {
+record EventLoopChooser(int initialLoops, IntSupplier openSockets)
+        implements EventExecutorChooserFactory {
 
     /// The number of sockets that each initial loop gets before further loops are used.
     static final int SOCKETS_PER_LOOP = 512;

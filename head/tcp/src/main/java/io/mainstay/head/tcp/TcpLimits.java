@@ -14,6 +14,9 @@ public record TcpLimits(int maxSockets, Duration idleTimeout) {
 
     public TcpLimits {
         Check.that(maxSockets > 0, "Max sockets is %s, but must be at least 1", maxSockets);
-        Check.that(!idleTimeout.isNegative(), "Idle timeout is %s, but must not be negative", idleTimeout);
+        Check.that(
+                !idleTimeout.isNegative(),
+                "Idle timeout is %s, but must not be negative",
+                idleTimeout);
     }
 }

@@ -22,7 +22,10 @@ public record TcpPort(String id, String scheme, String host, int port, @Nullable
     /// @param clientCertRequired whether a client without a certificate is rejected
     /// @param protocols the ALPN protocols in order of preference; empty to disable ALPN
     public record Tls(
-            TlsKeyFiles keys, @Nullable Path clientCa, boolean clientCertRequired, List<String> protocols) {
+            TlsKeyFiles keys,
+            @Nullable Path clientCa,
+            boolean clientCertRequired,
+            List<String> protocols) {
 
         public Tls(TlsKeyFiles keys, @Nullable Path clientCa, boolean clientCertRequired) {
             this(keys, clientCa, clientCertRequired, List.of());
@@ -38,7 +41,11 @@ public record TcpPort(String id, String scheme, String host, int port, @Nullable
                         scheme,
                         host,
                         port,
-                        new Tls(tls.keys, tls.clientCa, tls.clientCertRequired, List.of(protocols)));
+                        new Tls(
+                                tls.keys,
+                                tls.clientCa,
+                                tls.clientCertRequired,
+                                List.of(protocols)));
     }
 
     /// Configures one of the node's ports, with TLS if it is [HeadPort#tlsOnly].

@@ -118,7 +118,8 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
     /// @param connectionFactory called for each new socket, on its event loop
     /// @throws PortUnavailableException with a user-facing message, also if the certificate or key
     ///     is unusable. The caller must then close the server
-    public Endpoint listen(TcpPort port, Supplier<C> connectionFactory) throws PortUnavailableException {
+    public Endpoint listen(TcpPort port, Supplier<C> connectionFactory)
+            throws PortUnavailableException {
         SslContext tls = sslContext(port);
         return bind(port, tls == null ? null : tls::newHandler, connectionFactory);
     }
@@ -129,9 +130,12 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
     /// @param contexts the TLS contexts by server name; looked up for each connection, so they may
     ///     change at any time
     public Endpoint listen(
-            TcpPort port, Mapping<? super String, SslContext> contexts, Supplier<C> connectionFactory)
+            TcpPort port,
+            Mapping<? super String, SslContext> contexts,
+            Supplier<C> connectionFactory)
             throws PortUnavailableException {
-        return bind(port, _ -> new SniHandler(contexts, MAX_HELLO_BYTES, HELLO_MS), connectionFactory);
+        return bind(
+                port, _ -> new SniHandler(contexts, MAX_HELLO_BYTES, HELLO_MS), connectionFactory);
     }
 
     private Endpoint bind(
@@ -186,7 +190,9 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
             if (tls.clientCa() != null) {
                 builder.trustManager(tls.clientCa().toFile())
                         .clientAuth(
-                                tls.clientCertRequired() ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL);
+                                tls.clientCertRequired()
+                                        ? ClientAuth.REQUIRE
+                                        : ClientAuth.OPTIONAL);
             }
             if (!tls.protocols().isEmpty()) {
                 builder.applicationProtocolConfig(alpnConfig(tls.protocols()));
@@ -212,7 +218,10 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
             Supplier<C> connectionFactory) {
         if (closing || open.size() >= limits.maxSockets()) {
             // Send no error response: an unauthenticated client is not worth the memory.
-            LOG.debug("Rejected {} client {}: too many connections, or shutting down", name, channel.remoteAddress());
+            LOG.debug(
+                    "Rejected {} client {}: too many connections, or shutting down",
+                    name,
+                    channel.remoteAddress());
             channel.close();
             return;
         }

@@ -17,7 +17,9 @@ class EventLoopChooserTest {
         EventExecutor[] loops = new EventExecutor[totalLoops];
         Arrays.setAll(loops, _ -> new DefaultEventExecutor());
         int[] counts = new int[totalLoops];
-        var chooser = new EventLoopChooser(initialLoops, () -> Arrays.stream(counts).sum()).newChooser(loops);
+        var chooser =
+                new EventLoopChooser(initialLoops, () -> Arrays.stream(counts).sum())
+                        .newChooser(loops);
         for (int i = 0; i < sockets; i++) {
             counts[List.of(loops).indexOf(chooser.next())]++;
         }

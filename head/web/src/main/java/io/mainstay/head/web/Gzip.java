@@ -41,7 +41,8 @@ public final class Gzip {
     }
 
     private static Result decompress(byte[] compressed, long limit, int expected) {
-        ByteArrayOutputStream decompressed = new ByteArrayOutputStream(Math.max(BUFFER_BYTES, expected));
+        ByteArrayOutputStream decompressed =
+                new ByteArrayOutputStream(Math.max(BUFFER_BYTES, expected));
         byte[] buffer = new byte[BUFFER_BYTES];
         try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(compressed))) {
             for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {

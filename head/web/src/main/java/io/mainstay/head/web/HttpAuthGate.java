@@ -1,10 +1,10 @@
 package io.mainstay.head.web;
 
-import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.AuthCredentials;
-import io.mainstay.head.base.GuestRule;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.base.AuthResult;
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.base.GuestRule;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -31,8 +31,7 @@ public final class HttpAuthGate {
     private static final String MISSING_CREDENTIALS =
             "Authentication required: send Basic credentials or a Bearer token.";
     private static final String INVALID_CREDENTIALS = "Invalid user name, password or token.";
-    private static final String BUSY =
-            "Too many pending password checks; retry in a second.";
+    private static final String BUSY = "Too many pending password checks; retry in a second.";
 
     private final Authenticator authenticator;
     private final RejectionHandler rejectionHandler;
@@ -91,7 +90,10 @@ public final class HttpAuthGate {
         }
     }
 
-    private void checkAsync(HttpServerRequest request, AuthCredentials credentials, Handler<ClientPrincipal> onAuthenticated) {
+    private void checkAsync(
+            HttpServerRequest request,
+            AuthCredentials credentials,
+            Handler<ClientPrincipal> onAuthenticated) {
         if (pending.incrementAndGet() > MAX_PENDING) {
             pending.decrementAndGet();
             rejectionHandler.reject(request, 503, BUSY);
@@ -106,7 +108,10 @@ public final class HttpAuthGate {
                     if (result instanceof AuthResult.Denied) {
                         // The password hashing rate bounds these log lines, however many requests
                         // arrive.
-                        LOG.warn("Authentication failed for {} from {}", credentials, request.remoteAddress());
+                        LOG.warn(
+                                "Authentication failed for {} from {}",
+                                credentials,
+                                request.remoteAddress());
                     }
                     loop.runOnContext(
                             ignored -> {
@@ -116,7 +121,10 @@ public final class HttpAuthGate {
                 });
     }
 
-    private void onAuthResult(HttpServerRequest request, AuthResult result, Handler<ClientPrincipal> onAuthenticated) {
+    private void onAuthResult(
+            HttpServerRequest request,
+            AuthResult result,
+            Handler<ClientPrincipal> onAuthenticated) {
         switch (result) {
             case AuthResult.Granted granted -> {
                 if (GuestRule.isAllowed(granted.principal().name(), RemoteAddresses.of(request))) {
@@ -125,7 +133,8 @@ public final class HttpAuthGate {
                     rejectionHandler.reject(request, 401, INVALID_CREDENTIALS);
                 }
             }
-            case AuthResult.Denied denied -> rejectionHandler.reject(request, 401, INVALID_CREDENTIALS);
+            case AuthResult.Denied denied ->
+                    rejectionHandler.reject(request, 401, INVALID_CREDENTIALS);
             case AuthResult.NeedsFullCheck unsure -> rejectionHandler.reject(request, 503, BUSY);
             case AuthResult.Unavailable unavailable -> rejectionHandler.reject(request, 503, BUSY);
         }

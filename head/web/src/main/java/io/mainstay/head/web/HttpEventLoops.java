@@ -21,7 +21,9 @@ public final class HttpEventLoops {
     /// Like [#start()], with a listener that is notified when a request begins, is routed and ends.
     public static Vertx start(VertxMetricsFactory metrics) {
         return Vertx.builder()
-                .with(options(defaultLoopCount()).setMetricsOptions(new MetricsOptions().setEnabled(true)))
+                .with(
+                        options(defaultLoopCount())
+                                .setMetricsOptions(new MetricsOptions().setEnabled(true)))
                 .withMetrics(metrics)
                 .build();
     }

@@ -23,10 +23,12 @@ import java.util.function.Supplier;
 /// @param ownEndpoints the ports that the node currently listens on
 /// @param allowedTargets the loopback targets that the operator allows: `host` or `host:port`, in
 ///     lower case
-public record OutboundConnectPolicy(boolean loopback, Supplier<List<Endpoint>> ownEndpoints, List<String> allowedTargets) {
+public record OutboundConnectPolicy(
+        boolean loopback, Supplier<List<Endpoint>> ownEndpoints, List<String> allowedTargets) {
 
     public OutboundConnectPolicy {
-        allowedTargets = allowedTargets.stream().map(target -> target.toLowerCase(Locale.ROOT)).toList();
+        allowedTargets =
+                allowedTargets.stream().map(target -> target.toLowerCase(Locale.ROOT)).toList();
     }
 
     /// @param setting the key of the list of allowed loopback targets
@@ -48,13 +50,13 @@ public record OutboundConnectPolicy(boolean loopback, Supplier<List<Endpoint>> o
                     "%s resolves to %s; link-local, multicast and unspecified addresses are not allowed"
                             .formatted(target, address.getHostAddress()));
         }
-        if (ownEndpoints.get().stream().anyMatch(endpoint -> endpoint.port() == port) && isLocalAddress(address)) {
+        if (ownEndpoints.get().stream().anyMatch(endpoint -> endpoint.port() == port)
+                && isLocalAddress(address)) {
             return Optional.of("%s is a port of this node".formatted(target));
         }
         return address.isLoopbackAddress() && !loopback && !isAllowedTarget(host, port)
                 ? Optional.of(
-                        "%s is a loopback address and is not an allowed target"
-                                .formatted(target))
+                        "%s is a loopback address and is not an allowed target".formatted(target))
                 : Optional.empty();
     }
 

@@ -31,7 +31,9 @@ public record PublicUrl(String scheme, String authority) {
             // Rejected below, like any other unsupported URL.
         }
         throw new IllegalArgumentException(
-                "'" + text + "' is not a valid public URL; expected an http or https URL such as https://mainstay.example.org");
+                "'"
+                        + text
+                        + "' is not a valid public URL; expected an http or https URL such as https://mainstay.example.org");
     }
 
     /// Returns the `Origin` that a browser sends with requests from this URL.
@@ -45,7 +47,8 @@ public record PublicUrl(String scheme, String authority) {
         String host = request.getHeader("Host");
         String defaultPort = scheme.equals("https") ? ":443" : ":80";
         return host != null
-                && (host.equalsIgnoreCase(authority) || host.equalsIgnoreCase(authority + defaultPort));
+                && (host.equalsIgnoreCase(authority)
+                        || host.equalsIgnoreCase(authority + defaultPort));
     }
 
     /// Returns whether the headers indicate that a browser sent the request from this URL.

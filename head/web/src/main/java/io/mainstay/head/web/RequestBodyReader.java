@@ -92,7 +92,8 @@ public final class RequestBodyReader {
                 HttpResponses.reject(
                         request,
                         408,
-                        "The request body was not received within %d s.".formatted(BODY_TIMEOUT_MS / 1_000));
+                        "The request body was not received within %d s."
+                                .formatted(BODY_TIMEOUT_MS / 1_000));
             }
         }
 
@@ -120,7 +121,8 @@ public final class RequestBodyReader {
                 return;
             }
             if (!encoding.equalsIgnoreCase("gzip") && !encoding.equalsIgnoreCase("x-gzip")) {
-                HttpResponses.text(request, 415, "Unsupported Content-Encoding: use gzip or omit the header.");
+                HttpResponses.text(
+                        request, 415, "Unsupported Content-Encoding: use gzip or omit the header.");
                 return;
             }
             switch (Gzip.decompress(bytes, maxBytes)) {

@@ -84,7 +84,10 @@ public final class WebServer implements AutoCloseable {
                     Throwable cause = failed.getCause() == null ? failed : failed.getCause();
                     throw unavailable(config, cause);
                 }
-                LOG.debug("Free port {} was taken by another process before it could be bound", port, failed);
+                LOG.debug(
+                        "Free port {} was taken by another process before it could be bound",
+                        port,
+                        failed);
             }
         }
     }
@@ -162,7 +165,8 @@ public final class WebServer implements AutoCloseable {
         return options;
     }
 
-    private static void handleSafely(HttpServerRequest request, Handler<HttpServerRequest> handler) {
+    private static void handleSafely(
+            HttpServerRequest request, Handler<HttpServerRequest> handler) {
         try {
             handler.handle(request);
         } catch (RuntimeException error) {
@@ -189,7 +193,9 @@ public final class WebServer implements AutoCloseable {
     /// Prevents untrusted text from forging log lines or flooding the log.
     private static String sanitizeForLog(String text) {
         String clean = text.replaceAll("\\p{Cntrl}", "?");
-        return clean.length() <= MAX_LOGGED_CHARS ? clean : clean.substring(0, MAX_LOGGED_CHARS) + "…";
+        return clean.length() <= MAX_LOGGED_CHARS
+                ? clean
+                : clean.substring(0, MAX_LOGGED_CHARS) + "…";
     }
 
     /// The part of the listener that runs on one event loop.
@@ -225,7 +231,8 @@ public final class WebServer implements AutoCloseable {
 
         private void installHeaderTimeout(HttpConnection connection) {
             RequestHeaderTimeout.install(
-                    ((ConnectionBase) connection).channelHandlerContext().pipeline(), headerTimeout);
+                    ((ConnectionBase) connection).channelHandlerContext().pipeline(),
+                    headerTimeout);
         }
     }
 }

@@ -86,7 +86,11 @@ public record WebServerConfig(
     /// @param headerTimeout the max time from the first byte to the end of the headers
     /// @param idleTimeout a connection without traffic for this long is closed
     public record WebLimits(
-            int requestLineBytes, int headerBytes, int bodyBytes, Duration headerTimeout, Duration idleTimeout) {
+            int requestLineBytes,
+            int headerBytes,
+            int bodyBytes,
+            Duration headerTimeout,
+            Duration idleTimeout) {
 
         public static WebLimits defaults() {
             return new WebLimits(

@@ -16,7 +16,8 @@ class OutboundConnectPolicyTest {
     private static final List<Endpoint> OWN =
             List.of(new Endpoint("http", "http", "127.0.0.1", 8700));
 
-    private final OutboundConnectPolicy loopbackNode = new OutboundConnectPolicy(true, () -> OWN, List.of());
+    private final OutboundConnectPolicy loopbackNode =
+            new OutboundConnectPolicy(true, () -> OWN, List.of());
     private final OutboundConnectPolicy reachableNode =
             new OutboundConnectPolicy(false, () -> OWN, List.of("Localhost:8080", "127.0.0.1"));
 
@@ -28,7 +29,8 @@ class OutboundConnectPolicyTest {
         return InetAddress.getByAddress(all);
     }
 
-    private static String rejectionReason(OutboundConnectPolicy rule, String host, int port, int... bytes)
+    private static String rejectionReason(
+            OutboundConnectPolicy rule, String host, int port, int... bytes)
             throws UnknownHostException {
         return rule.rejectionReason(host, address(bytes), port).orElse("");
     }
@@ -50,14 +52,17 @@ class OutboundConnectPolicyTest {
 
     @Test
     void ownPortsAreRejected() throws UnknownHostException {
-        assertThat(rejectionReason(loopbackNode, "localhost", 8700, 127, 0, 0, 1)).contains("port of this node");
-        assertThat(rejectionReason(reachableNode, "localhost", 8700, 127, 0, 0, 1)).contains("port of this node");
+        assertThat(rejectionReason(loopbackNode, "localhost", 8700, 127, 0, 0, 1))
+                .contains("port of this node");
+        assertThat(rejectionReason(reachableNode, "localhost", 8700, 127, 0, 0, 1))
+                .contains("port of this node");
     }
 
     @Test
     void loopbackIsAllowedOnALoopbackNodeOrIfListed() throws UnknownHostException {
         assertThat(rejectionReason(loopbackNode, "localhost", 9000, 127, 0, 0, 1)).isEmpty();
-        assertThat(rejectionReason(reachableNode, "localhost", 9000, 127, 0, 0, 1)).contains("is not an allowed target");
+        assertThat(rejectionReason(reachableNode, "localhost", 9000, 127, 0, 0, 1))
+                .contains("is not an allowed target");
         assertThat(rejectionReason(reachableNode, "LOCALHOST", 8080, 127, 0, 0, 1)).isEmpty();
         assertThat(rejectionReason(reachableNode, "127.0.0.1", 9000, 127, 0, 0, 1)).isEmpty();
     }

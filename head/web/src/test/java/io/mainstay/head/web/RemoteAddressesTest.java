@@ -31,11 +31,15 @@ class RemoteAddressesTest {
 
     @Test
     void guestRuleAppliesToTheConvertedAddress() {
-        assertThat(GuestRule.isAllowed("guest", RemoteAddresses.of(SocketAddress.inetSocketAddress(1, "::1"))))
+        assertThat(
+                        GuestRule.isAllowed(
+                                "guest",
+                                RemoteAddresses.of(SocketAddress.inetSocketAddress(1, "::1"))))
                 .isTrue();
         assertThat(
                         GuestRule.isAllowed(
-                                "guest", RemoteAddresses.of(SocketAddress.inetSocketAddress(1, "10.0.0.1"))))
+                                "guest",
+                                RemoteAddresses.of(SocketAddress.inetSocketAddress(1, "10.0.0.1"))))
                 .isFalse();
     }
 }

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.access.api.Role;
-import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.AuthCredentials;
-import io.mainstay.head.base.PortUnavailableException;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.base.AuthResult;
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.base.PortUnavailableException;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 
@@ -189,7 +189,8 @@ class WebServerTest {
                         null,
                         usual.limits().withHeaderTimeout(Duration.ofSeconds(5)));
         try (WebServer server =
-                        WebServer.start(vertx, 1, hasty, request -> HttpResponses.empty(request, 204));
+                        WebServer.start(
+                                vertx, 1, hasty, request -> HttpResponses.empty(request, 204));
                 Socket slow = new Socket(InetAddress.getLoopbackAddress(), server.port());
                 Socket quick = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
             byte[] whole = "GET / HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -295,7 +296,8 @@ class WebServerTest {
                         when password.equals("known") ->
                         new AuthResult.Granted(new ClientPrincipal(user, Role.SERVICE));
                 case AuthCredentials.Basic basic -> new AuthResult.NeedsFullCheck();
-                case AuthCredentials.Bearer _, AuthCredentials.Certificate _ -> new AuthResult.Denied();
+                case AuthCredentials.Bearer _, AuthCredentials.Certificate _ ->
+                        new AuthResult.Denied();
             };
         }
 
@@ -310,7 +312,8 @@ class WebServerTest {
                                     done.accept(
                                             good
                                                     ? new AuthResult.Granted(
-                                                            new ClientPrincipal("ann", Role.SERVICE))
+                                                            new ClientPrincipal(
+                                                                    "ann", Role.SERVICE))
                                                     : new AuthResult.Denied()));
         }
     }

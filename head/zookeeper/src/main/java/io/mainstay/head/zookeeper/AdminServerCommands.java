@@ -104,8 +104,10 @@ final class AdminServerCommands implements ZooKeeperAdminCommands {
                 response.put("num_paths", watches.pathCount());
                 response.put("num_total_watches", watches.count());
             }
-            case "watches" -> response.put("session_id_to_watched_paths", serverStats.watches(true));
-            case "watches_by_path" -> response.put("path_to_session_ids", serverStats.watches(false));
+            case "watches" ->
+                    response.put("session_id_to_watched_paths", serverStats.watches(true));
+            case "watches_by_path" ->
+                    response.put("path_to_session_ids", serverStats.watches(false));
             default -> {}
         }
     }

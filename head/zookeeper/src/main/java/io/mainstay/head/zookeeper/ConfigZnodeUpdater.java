@@ -1,9 +1,9 @@
 package io.mainstay.head.zookeeper;
 
-import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.EnsembleMembers;
 import io.mainstay.coordination.api.EnsembleMembers.EnsembleMember;
+import io.mainstay.coordination.api.ZnodeChange;
 import io.mainstay.coordination.tree.AclIdentity;
 import io.mainstay.coordination.tree.Znode;
 import io.mainstay.coordination.tree.ZnodePath;
@@ -72,7 +72,8 @@ final class ConfigZnodeUpdater {
         all.forEach(
                 (number, node) -> {
                     String address = node.address();
-                    int peerPort = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+                    int peerPort =
+                            Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
                     // ZooKeeper has a separate election port, and its clients expect it to differ
                     // from the peer port.
                     int electionPort = peerPort == MAX_PORT ? peerPort - 1 : peerPort + 1;

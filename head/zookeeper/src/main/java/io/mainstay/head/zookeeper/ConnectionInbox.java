@@ -45,7 +45,9 @@ final class ConnectionInbox {
 
     /// Runs the queued tasks, and stops at the first one with a higher zxid. Event loop only.
     void drainUpTo(long zxid) {
-        for (Entry next = entries.peek(); next != null && next.zxid <= zxid; next = entries.peek()) {
+        for (Entry next = entries.peek();
+                next != null && next.zxid <= zxid;
+                next = entries.peek()) {
             entries.remove();
             next.task.run();
         }

@@ -43,7 +43,8 @@ final class FourLetterCommands {
             case "ruok" -> "imok";
             case "isro" -> coordination.isServing() ? "rw" : "ro";
             case "srvr" -> ifServing(version() + server());
-            case "stat" -> ifServing(version() + "Clients:\n" + connections(false) + "\n" + server());
+            case "stat" ->
+                    ifServing(version() + "Clients:\n" + connections(false) + "\n" + server());
             case "cons" -> connections(true) + "\n";
             case "mntr" -> ifServing(monitor());
             case "conf" -> lines(serverStats.configuration(), "=");

@@ -60,7 +60,8 @@ record SaslUsers(Map<String, String> passwords) {
     @Nullable SaslServer newServer() throws SaslException {
         return passwords.isEmpty()
                 ? null
-                : Sasl.createSaslServer("DIGEST-MD5", PROTOCOL, SERVER, null, this::handleCallbacks);
+                : Sasl.createSaslServer(
+                        "DIGEST-MD5", PROTOCOL, SERVER, null, this::handleCallbacks);
     }
 
     private void handleCallbacks(Callback[] callbacks) {

@@ -20,7 +20,8 @@ final class SessionHandshake {
     /// Set once the client has a response. Later results of earlier calls are then ignored.
     private boolean responded;
 
-    SessionHandshake(ZooKeeperConnection connection, ZooKeeperHead head, ZooKeeperConnectRequest request) {
+    SessionHandshake(
+            ZooKeeperConnection connection, ZooKeeperHead head, ZooKeeperConnectRequest request) {
         this.connection = connection;
         this.coordination = head.coordination();
         this.readOnlyMode = head.readOnlyMode();
@@ -36,7 +37,8 @@ final class SessionHandshake {
             openOrAttach();
         } else {
             coordination.sync(
-                    () -> connection.execute(this::onCaughtUp), reason -> connection.execute(this::reject));
+                    () -> connection.execute(this::onCaughtUp),
+                    reason -> connection.execute(this::reject));
         }
     }
 
@@ -82,7 +84,8 @@ final class SessionHandshake {
         long existingSession = request.session();
         if (coordination.hasFailed()
                 || request.lastZxidSeen() > coordination.tree().zxid()
-                || existingSession != 0 && !coordination.isSessionValid(existingSession, request.password())) {
+                || existingSession != 0
+                        && !coordination.isSessionValid(existingSession, request.password())) {
             reject();
             return;
         }
@@ -95,13 +98,15 @@ final class SessionHandshake {
                         coordination.tree().zxid());
         responded = true;
         connection.setReadOnly();
-        connection.onSessionEstablished(open, request.encodeResponse(open, true, connection.replies()));
+        connection.onSessionEstablished(
+                open, request.encodeResponse(open, true, connection.replies()));
     }
 
     private void openOrAttach() {
         if (request.session() == 0) {
             coordination.openSession(
-                    request.timeoutMs(), outcome -> connection.execute(() -> onSessionOutcome(outcome)));
+                    request.timeoutMs(),
+                    outcome -> connection.execute(() -> onSessionOutcome(outcome)));
         } else {
             coordination.attachSession(
                     request.session(),
@@ -117,7 +122,8 @@ final class SessionHandshake {
         }
         switch (outcome) {
             case SessionOutcome.Open open ->
-                    connection.onSessionEstablished(open, request.encodeResponse(open, false, connection.replies()));
+                    connection.onSessionEstablished(
+                            open, request.encodeResponse(open, false, connection.replies()));
             case SessionOutcome.Expired _ ->
                     connection.sendAndClose(request.encodeExpired(connection.replies()));
             case SessionOutcome.Unavailable unavailable -> {

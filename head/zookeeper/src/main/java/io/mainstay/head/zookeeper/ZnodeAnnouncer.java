@@ -1,13 +1,13 @@
 package io.mainstay.head.zookeeper;
 
 import io.mainstay.common.NodeServices;
-import io.mainstay.coordination.api.ZnodeChange;
-import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.CreateMode;
 import io.mainstay.coordination.api.SessionOutcome;
 import io.mainstay.coordination.api.WriteOutcome;
+import io.mainstay.coordination.api.ZnodeChange;
+import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.coordination.tree.Acl;
 import io.mainstay.coordination.tree.AclIdentity;
 import io.mainstay.coordination.tree.Znode;
@@ -55,7 +55,8 @@ final class ZnodeAnnouncer implements AddressAnnouncer {
     @Override
     public void tick() {
         SessionOutcome.Open open = session;
-        boolean isAlive = open != null && coordination.isSessionValid(open.session(), open.password());
+        boolean isAlive =
+                open != null && coordination.isSessionValid(open.session(), open.password());
         if (open != null && isAlive) {
             coordination.touchSession(open.session());
             if (!isPending) {
@@ -87,7 +88,9 @@ final class ZnodeAnnouncer implements AddressAnnouncer {
         List<ZnodeChange> changes = new ArrayList<>();
         for (String parent : parents) {
             if (tree.find(parent) == null) {
-                changes.add(new ZnodeChange.Create(parent, new byte[0], OPEN, CreateMode.PERSISTENT, 0));
+                changes.add(
+                        new ZnodeChange.Create(
+                                parent, new byte[0], OPEN, CreateMode.PERSISTENT, 0));
             }
         }
         if (existing != null) {
@@ -98,7 +101,11 @@ final class ZnodeAnnouncer implements AddressAnnouncer {
         changes.add(new ZnodeChange.Create(path, new byte[0], OPEN, CreateMode.EPHEMERAL, 0));
         isPending = true;
         coordination.write(
-                open.session(), open.generation(), List.of(AclIdentity.SUPER), changes, this::onWrite);
+                open.session(),
+                open.generation(),
+                List.of(AclIdentity.SUPER),
+                changes,
+                this::onWrite);
     }
 
     private void onWrite(WriteOutcome outcome) {

@@ -1,17 +1,17 @@
 package io.mainstay.head.zookeeper;
 
-import io.mainstay.coordination.tree.ZnodeAcl;
 import io.mainstay.coordination.tree.Acl;
 import io.mainstay.coordination.tree.AclIdentity;
 import io.mainstay.coordination.tree.Znode;
+import io.mainstay.coordination.tree.ZnodeAcl;
 import io.mainstay.coordination.tree.ZnodeTree;
-import io.mainstay.coordination.watch.ZnodeWatcher;
 import io.mainstay.coordination.watch.WatchManager;
-import io.mainstay.head.zookeeper.wire.ZooKeeperErrorCode;
+import io.mainstay.coordination.watch.ZnodeWatcher;
 import io.mainstay.head.zookeeper.wire.JuteReader;
 import io.mainstay.head.zookeeper.wire.JuteWriter;
 import io.mainstay.head.zookeeper.wire.MalformedRecordException;
 import io.mainstay.head.zookeeper.wire.OpCode;
+import io.mainstay.head.zookeeper.wire.ZooKeeperErrorCode;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
@@ -41,7 +41,11 @@ final class ZnodeReadHandler {
 
     /// @param watcher the owner of the watches that reads set
     /// @param identities the client's authenticated identities
-    ZnodeReadHandler(WatchManager watches, ZnodeWatcher watcher, ZooKeeperReplyEncoder replies, Supplier<List<AclIdentity>> identities) {
+    ZnodeReadHandler(
+            WatchManager watches,
+            ZnodeWatcher watcher,
+            ZooKeeperReplyEncoder replies,
+            Supplier<List<AclIdentity>> identities) {
         this.watches = watches;
         this.watcher = watcher;
         this.replies = replies;
@@ -103,10 +107,13 @@ final class ZnodeReadHandler {
     private ReadOperation operation(int type, String path, Znode node, ZnodeTree tree) {
         return switch (type) {
             case OpCode.EXISTS -> new ReadOperation(Acl.READ, out -> out.writeStat(node));
-            case OpCode.GET_DATA -> new ReadOperation(Acl.READ, out -> out.writeData(node).writeStat(node));
-            case OpCode.GET_CHILDREN -> new ReadOperation(Acl.READ, out -> out.writeChildNames(node.children()));
+            case OpCode.GET_DATA ->
+                    new ReadOperation(Acl.READ, out -> out.writeData(node).writeStat(node));
+            case OpCode.GET_CHILDREN ->
+                    new ReadOperation(Acl.READ, out -> out.writeChildNames(node.children()));
             case OpCode.GET_CHILDREN_2 ->
-                    new ReadOperation(Acl.READ, out -> out.writeChildNames(node.children()).writeStat(node));
+                    new ReadOperation(
+                            Acl.READ, out -> out.writeChildNames(node.children()).writeStat(node));
             case OpCode.GET_ACL ->
                     new ReadOperation(
                             Acl.READ | Acl.ADMIN,
@@ -141,7 +148,8 @@ final class ZnodeReadHandler {
     /// One operation of a multi-read, which reads several znodes atomically.
     private record MultiReadOp(int type, String path) {}
 
-    private static List<MultiReadOp> decodeMultiRead(JuteReader in) throws MalformedRecordException {
+    private static List<MultiReadOp> decodeMultiRead(JuteReader in)
+            throws MalformedRecordException {
         List<MultiReadOp> ops = new ArrayList<>();
         while (true) {
             int type = in.readInt();
@@ -151,7 +159,8 @@ final class ZnodeReadHandler {
                 return ops;
             }
             if (type != OpCode.GET_DATA && type != OpCode.GET_CHILDREN) {
-                throw new MalformedRecordException("opcode " + type + " is not allowed in a multiRead");
+                throw new MalformedRecordException(
+                        "opcode " + type + " is not allowed in a multiRead");
             }
             ops.add(new MultiReadOp(type, in.readString()));
             in.readBool();

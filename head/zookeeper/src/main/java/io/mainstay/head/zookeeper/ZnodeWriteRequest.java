@@ -1,15 +1,15 @@
 package io.mainstay.head.zookeeper;
 
-import io.mainstay.coordination.api.ZnodeChange;
-import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.CreateMode;
 import io.mainstay.coordination.api.WriteOutcome;
-import io.mainstay.head.zookeeper.wire.ZooKeeperErrorCode;
+import io.mainstay.coordination.api.ZnodeChange;
+import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.head.zookeeper.wire.JuteReader;
 import io.mainstay.head.zookeeper.wire.JuteWriter;
 import io.mainstay.head.zookeeper.wire.MalformedRecordException;
 import io.mainstay.head.zookeeper.wire.OpCode;
+import io.mainstay.head.zookeeper.wire.ZooKeeperErrorCode;
 import io.netty.buffer.ByteBuf;
 
 import java.util.ArrayList;
@@ -61,14 +61,16 @@ record ZnodeWriteRequest(int type, List<Integer> opCodes, List<ZnodeChange> chan
                 return new ZnodeWriteRequest(type, opCodes, changes);
             }
             if (!isSingleWrite(opCode)) {
-                throw new MalformedRecordException("opcode " + opCode + " is not allowed in a multi");
+                throw new MalformedRecordException(
+                        "opcode " + opCode + " is not allowed in a multi");
             }
             opCodes.add(opCode);
             changes.add(decodeChange(opCode, in));
         }
     }
 
-    private static ZnodeChange decodeChange(int opCode, JuteReader in) throws MalformedRecordException {
+    private static ZnodeChange decodeChange(int opCode, JuteReader in)
+            throws MalformedRecordException {
         String path = in.readString();
         return switch (opCode) {
             case OpCode.DELETE -> new ZnodeChange.Delete(path, in.readInt());
@@ -148,7 +150,9 @@ record ZnodeWriteRequest(int type, List<Integer> opCodes, List<ZnodeChange> chan
             int code =
                     isCause
                             ? ZooKeeperErrorCode.of(error)
-                            : failedBefore ? ZooKeeperErrorCode.RUNTIME_INCONSISTENCY : ZooKeeperErrorCode.OK;
+                            : failedBefore
+                                    ? ZooKeeperErrorCode.RUNTIME_INCONSISTENCY
+                                    : ZooKeeperErrorCode.OK;
             failedBefore |= isCause;
             out.writeInt(OpCode.ERROR).writeBool(false).writeInt(code).writeInt(code);
         }

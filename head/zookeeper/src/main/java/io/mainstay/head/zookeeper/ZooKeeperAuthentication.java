@@ -4,9 +4,9 @@ import io.mainstay.coordination.tree.AclIdentity;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.zookeeper.ReplyOrder.PendingRequest;
-import io.mainstay.head.zookeeper.wire.ZooKeeperErrorCode;
 import io.mainstay.head.zookeeper.wire.JuteReader;
 import io.mainstay.head.zookeeper.wire.MalformedRecordException;
+import io.mainstay.head.zookeeper.wire.ZooKeeperErrorCode;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,7 +57,8 @@ final class ZooKeeperAuthentication {
     void onTlsHandshake(SSLSession tls) {
         try {
             if (tls.getPeerCertificates()[0] instanceof X509Certificate certificate) {
-                identities.add(new AclIdentity("x509", certificate.getSubjectX500Principal().getName()));
+                identities.add(
+                        new AclIdentity("x509", certificate.getSubjectX500Principal().getName()));
             }
         } catch (SSLPeerUnverifiedException none) {
             LOG.debug("No TLS certificate from {}", connection);
@@ -80,7 +81,8 @@ final class ZooKeeperAuthentication {
             respond(xid, scheme, identities.authenticate(scheme, authData), request);
             return;
         }
-        var credentials = new AuthCredentials.Basic(pair.substring(0, colon), pair.substring(colon + 1));
+        var credentials =
+                new AuthCredentials.Basic(pair.substring(0, colon), pair.substring(colon + 1));
         AuthResult fastResult = head.authenticator().checkFast(credentials);
         if (fastResult instanceof AuthResult.NeedsFullCheck) {
             head.authenticator()
@@ -121,7 +123,8 @@ final class ZooKeeperAuthentication {
             request.complete(connection.replies().headerOnly(xid, zxid, ZooKeeperErrorCode.OK));
         } else {
             LOG.info("Authentication failed for {} with scheme {}", connection, scheme);
-            connection.sendAndClose(connection.replies().headerOnly(xid, zxid, ZooKeeperErrorCode.AUTH_FAILED));
+            connection.sendAndClose(
+                    connection.replies().headerOnly(xid, zxid, ZooKeeperErrorCode.AUTH_FAILED));
         }
     }
 
@@ -145,7 +148,8 @@ final class ZooKeeperAuthentication {
                 identities.addSasl(server.getAuthorizationID());
                 sasl = null;
             }
-            request.complete(connection.replies().success(xid, zxid, out -> out.writeBuffer(challenge)));
+            request.complete(
+                    connection.replies().success(xid, zxid, out -> out.writeBuffer(challenge)));
         } catch (SaslException error) {
             LOG.info("SASL authentication failed for {}: {}", connection, error.getMessage());
             // The Java client ignores the error code. It reports AuthFailed for a null token, and
@@ -153,7 +157,11 @@ final class ZooKeeperAuthentication {
             connection.sendAndClose(
                     connection
                             .replies()
-                            .encode(xid, zxid, ZooKeeperErrorCode.AUTH_FAILED, out -> out.writeBuffer(null)));
+                            .encode(
+                                    xid,
+                                    zxid,
+                                    ZooKeeperErrorCode.AUTH_FAILED,
+                                    out -> out.writeBuffer(null)));
         }
     }
 }

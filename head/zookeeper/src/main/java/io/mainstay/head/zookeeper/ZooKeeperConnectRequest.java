@@ -42,7 +42,8 @@ record ZooKeeperConnectRequest(
     }
 
     /// @param readOnly whether the node is in read-only mode
-    ByteBuf encodeResponse(SessionOutcome.Open open, boolean readOnly, ZooKeeperReplyEncoder replies) {
+    ByteBuf encodeResponse(
+            SessionOutcome.Open open, boolean readOnly, ZooKeeperReplyEncoder replies) {
         return encodeResponse(open.timeoutMs(), open.session(), open.password(), readOnly, replies);
     }
 
@@ -52,7 +53,11 @@ record ZooKeeperConnectRequest(
     }
 
     private ByteBuf encodeResponse(
-            int grantedMs, long id, byte[] secret, boolean readOnly, ZooKeeperReplyEncoder replies) {
+            int grantedMs,
+            long id,
+            byte[] secret,
+            boolean readOnly,
+            ZooKeeperReplyEncoder replies) {
         return replies.frame(
                 out -> {
                     out.writeInt(0).writeInt(grantedMs).writeLong(id).writeBuffer(secret);

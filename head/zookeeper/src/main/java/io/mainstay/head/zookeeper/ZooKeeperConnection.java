@@ -7,11 +7,11 @@ import io.mainstay.coordination.watch.WatchEvent;
 import io.mainstay.coordination.watch.ZnodeWatcher;
 import io.mainstay.head.tcp.TcpConnection;
 import io.mainstay.head.tcp.TcpServer;
-import io.mainstay.head.zookeeper.wire.ZooKeeperFrameDecoder;
-import io.mainstay.head.zookeeper.wire.ZooKeeperFrameDecoder.OversizedRequest;
-import io.mainstay.head.zookeeper.wire.ZooKeeperFrameDecoder.FourLetterWord;
 import io.mainstay.head.zookeeper.wire.MalformedRecordException;
 import io.mainstay.head.zookeeper.wire.OpCode;
+import io.mainstay.head.zookeeper.wire.ZooKeeperFrameDecoder;
+import io.mainstay.head.zookeeper.wire.ZooKeeperFrameDecoder.FourLetterWord;
+import io.mainstay.head.zookeeper.wire.ZooKeeperFrameDecoder.OversizedRequest;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -103,7 +103,8 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void addHandlers(ChannelPipeline pipeline) {
-        pipeline.addLast(new ZooKeeperFrameDecoder(head.coordination().limits().requestBytes()), this);
+        pipeline.addLast(
+                new ZooKeeperFrameDecoder(head.coordination().limits().requestBytes()), this);
     }
 
     @Override
@@ -133,7 +134,9 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
                         : "127.0.0.1";
         authentication = new ZooKeeperAuthentication(this, head, address);
         if (!head.connections().register(this, address)) {
-            LOG.warn("Rejected {}: too many connections from its address (zookeeper.max-connections-per-address)", this);
+            LOG.warn(
+                    "Rejected {}: too many connections from its address (zookeeper.max-connections-per-address)",
+                    this);
             close();
         }
     }
@@ -277,7 +280,9 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
 
     private void handleFourLetterCommand(String command) {
         byte[] response =
-                head.fourLetterCommands().execute(command, head.authenticator().isRequired()).getBytes(StandardCharsets.UTF_8);
+                head.fourLetterCommands()
+                        .execute(command, head.authenticator().isRequired())
+                        .getBytes(StandardCharsets.UTF_8);
         channel()
                 .writeAndFlush(Unpooled.wrappedBuffer(response))
                 .addListener(ChannelFutureListener.CLOSE);
@@ -364,7 +369,8 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
         }
         lastSentZxid = zxid;
         inbox.drainUpTo(zxid);
-        stats.recordResponse(zxid, TimeUnit.NANOSECONDS.toMillis(latencyNanos), head.clock().wallMs());
+        stats.recordResponse(
+                zxid, TimeUnit.NANOSECONDS.toMillis(latencyNanos), head.clock().wallMs());
         write(response);
     }
 

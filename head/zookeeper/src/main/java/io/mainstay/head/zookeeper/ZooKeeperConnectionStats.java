@@ -65,8 +65,7 @@ final class ZooKeeperConnectionStats {
         if (other.get(RESPONSES) > 0) {
             long min = other.get(LATENCY_MIN);
             values.setOpaque(
-                    LATENCY_MIN,
-                    get(RESPONSES) == 0 ? min : Math.min(min, get(LATENCY_MIN)));
+                    LATENCY_MIN, get(RESPONSES) == 0 ? min : Math.min(min, get(LATENCY_MIN)));
         }
         for (int index : new int[] {RECEIVED, SENT, OUTSTANDING, RESPONSES, LATENCY_SUM}) {
             add(index, other.get(index));

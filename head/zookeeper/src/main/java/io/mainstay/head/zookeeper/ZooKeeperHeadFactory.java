@@ -2,14 +2,14 @@ package io.mainstay.head.zookeeper;
 
 import io.mainstay.access.api.AuthPort;
 import io.mainstay.common.Check;
-import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
+import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.coordination.api.Coordination;
+import io.mainstay.coordination.api.CoordinationTrees;
 import io.mainstay.coordination.api.EnsembleMembers;
 import io.mainstay.coordination.api.TreeQuorums;
-import io.mainstay.coordination.api.CoordinationTrees;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
@@ -143,13 +143,15 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
                 continue;
             }
             if (!text.matches("\\d{1,5}") || Integer.parseInt(text) > 65_535) {
-                throw new IllegalArgumentException("contains '" + text + "', which is not a valid port");
+                throw new IllegalArgumentException(
+                        "contains '" + text + "', which is not a valid port");
             }
             ports.add(Integer.parseInt(text));
         }
         if (ports.size() >= CoordinationTrees.MAX_TREES) {
             throw new IllegalArgumentException(
-                    "lists %d ports, but at most %d are allowed".formatted(ports.size(), CoordinationTrees.MAX_TREES - 1));
+                    "lists %d ports, but at most %d are allowed"
+                            .formatted(ports.size(), CoordinationTrees.MAX_TREES - 1));
         }
         return ports;
     }
@@ -166,14 +168,15 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
         Path saslFile = values.path(SASL_USERS).orElse(null);
         SaslUsers saslUsers = saslFile == null ? SaslUsers.NONE : SaslUsers.read(saslFile);
         ZooKeeperHead base = createHead(context, trees, CoordinationTrees.DEFAULT_TREE, saslUsers);
-        context.services().register(ZooKeeperAdminCommands.class, new AdminServerCommands(base.fourLetterCommands().serverStats()));
+        context.services()
+                .register(
+                        ZooKeeperAdminCommands.class,
+                        new AdminServerCommands(base.fourLetterCommands().serverStats()));
         // A client that is idle for longer than the max session timeout has no session.
         Duration idle = Duration.ofMillis(2L * base.coordination().limits().maxSessionMs());
         TcpServer<ZooKeeperConnection> server =
                 new TcpServer<>(
-                        "zookeeper",
-                        new TcpLimits(values.intValue(MAX_CONNECTIONS), idle),
-                        true);
+                        "zookeeper", new TcpLimits(values.intValue(MAX_CONNECTIONS), idle), true);
         List<Endpoint> endpoints = new ArrayList<>();
         List<ZooKeeperHead> all = new ArrayList<>(List.of(base));
         try {
@@ -183,7 +186,8 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
                 }
             }
             List<Integer> plain = treePorts(values, TREE_PORTS);
-            List<Integer> secure = TLS.isEnabled(values) ? treePorts(values, TLS_TREE_PORTS) : List.of();
+            List<Integer> secure =
+                    TLS.isEnabled(values) ? treePorts(values, TLS_TREE_PORTS) : List.of();
             for (int i = 0; i < Math.max(plain.size(), secure.size()); i++) {
                 int number = CoordinationTrees.DEFAULT_TREE + 1 + i;
                 ZooKeeperHead additional = createHead(context, trees, number, saslUsers);
@@ -205,7 +209,9 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
         String advertisedPort = TLS.isEnabled(values) ? "" : PLAIN.id();
         ConfigZnodeUpdater config =
                 new ConfigZnodeUpdater(
-                        base.coordination(), context.services().get(EnsembleMembers.class), advertisedPort);
+                        base.coordination(),
+                        context.services().get(EnsembleMembers.class),
+                        advertisedPort);
         return new RunningHead(
                 server,
                 List.copyOf(endpoints),
@@ -235,8 +241,10 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
     private static ZooKeeperHead createHead(
             HeadContext context, CoordinationTrees trees, int number, SaslUsers saslUsers) {
         SettingValues values = context.settings();
-        Coordination coordination = Check.present(trees.tree(number), "Tree %d does not exist", number);
-        ZooKeeperConnectionRegistry clients = new ZooKeeperConnectionRegistry(values.intValue(MAX_PER_ADDRESS));
+        Coordination coordination =
+                Check.present(trees.tree(number), "Tree %d does not exist", number);
+        ZooKeeperConnectionRegistry clients =
+                new ZooKeeperConnectionRegistry(values.intValue(MAX_PER_ADDRESS));
         coordination.onSessionEnd(clients::onSessionEnded);
         TreeQuorums quorums = context.services().get(TreeQuorums.class);
         return new ZooKeeperHead(

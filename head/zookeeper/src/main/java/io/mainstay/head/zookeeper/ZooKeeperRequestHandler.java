@@ -8,11 +8,11 @@ import io.mainstay.coordination.tree.AclIdentity;
 import io.mainstay.coordination.watch.WatchKind;
 import io.mainstay.coordination.watch.WatchManager.ResumedWatches;
 import io.mainstay.head.zookeeper.ReplyOrder.PendingRequest;
-import io.mainstay.head.zookeeper.wire.ZooKeeperErrorCode;
-import io.mainstay.head.zookeeper.wire.ZooKeeperFrameDecoder.OversizedRequest;
 import io.mainstay.head.zookeeper.wire.JuteReader;
 import io.mainstay.head.zookeeper.wire.MalformedRecordException;
 import io.mainstay.head.zookeeper.wire.OpCode;
+import io.mainstay.head.zookeeper.wire.ZooKeeperErrorCode;
+import io.mainstay.head.zookeeper.wire.ZooKeeperFrameDecoder.OversizedRequest;
 import io.netty.buffer.ByteBuf;
 
 import org.slf4j.Logger;
@@ -74,7 +74,11 @@ final class ZooKeeperRequestHandler {
         try {
             handle(xid, type, bytes, in);
         } catch (MalformedRecordException malformed) {
-            LOG.info("Malformed request from {} with opcode {}: {}", connection, type, malformed.getMessage());
+            LOG.info(
+                    "Malformed request from {} with opcode {}: {}",
+                    connection,
+                    type,
+                    malformed.getMessage());
             reject(xid, type, ZooKeeperErrorCode.MARSHALLING);
         }
     }
@@ -93,7 +97,8 @@ final class ZooKeeperRequestHandler {
                                 : replies.headerOnly(xid, zxid(), ZooKeeperErrorCode.NO_AUTH));
     }
 
-    private void handle(int xid, int type, int bytes, JuteReader in) throws MalformedRecordException {
+    private void handle(int xid, int type, int bytes, JuteReader in)
+            throws MalformedRecordException {
         if (connection.isReadOnly() && handleInReadOnlyMode(xid, type)) {
             return;
         }
@@ -123,11 +128,15 @@ final class ZooKeeperRequestHandler {
                 LOG.warn(
                         "Rejected reconfig from {}: change the members with 'mainstay cluster invite' and 'mainstay cluster remove'",
                         connection);
-                respond(() -> replies.headerOnly(xid, zxid(), ZooKeeperErrorCode.RECONFIG_DISABLED));
+                respond(
+                        () ->
+                                replies.headerOnly(
+                                        xid, zxid(), ZooKeeperErrorCode.RECONFIG_DISABLED));
             }
             default -> {
                 LOG.info("Disconnecting {}: unknown opcode {}", connection, type);
-                connection.sendAndClose(replies.headerOnly(xid, zxid(), ZooKeeperErrorCode.UNIMPLEMENTED));
+                connection.sendAndClose(
+                        replies.headerOnly(xid, zxid(), ZooKeeperErrorCode.UNIMPLEMENTED));
             }
         }
     }
@@ -136,10 +145,15 @@ final class ZooKeeperRequestHandler {
     /// others.
     private boolean handleInReadOnlyMode(int xid, int type) {
         if (type == OpCode.PING) {
-            connection.send(replies.headerOnly(xid, ZooKeeperReplyEncoder.ZXID_AT_SEND_TIME, ZooKeeperErrorCode.OK), 0);
+            connection.send(
+                    replies.headerOnly(
+                            xid, ZooKeeperReplyEncoder.ZXID_AT_SEND_TIME, ZooKeeperErrorCode.OK),
+                    0);
         } else if (type == OpCode.CLOSE_SESSION) {
             connection.sendAndClose(replies.headerOnly(xid, zxid(), ZooKeeperErrorCode.OK));
-        } else if (ZnodeWriteRequest.isSingleWrite(type) || type == OpCode.MULTI || type == OpCode.SYNC) {
+        } else if (ZnodeWriteRequest.isSingleWrite(type)
+                || type == OpCode.MULTI
+                || type == OpCode.SYNC) {
             respond(() -> replies.headerOnly(xid, zxid(), ZooKeeperErrorCode.NOT_READ_ONLY));
         } else {
             return false;
@@ -170,7 +184,12 @@ final class ZooKeeperRequestHandler {
 
     private void write(int xid, int bytes, ZnodeWriteRequest writeRequest) {
         if (writeRequest.changes().isEmpty()) {
-            respond(() -> replies.success(xid, zxid(), out -> out.writeInt(-1).writeBool(true).writeInt(-1)));
+            respond(
+                    () ->
+                            replies.success(
+                                    xid,
+                                    zxid(),
+                                    out -> out.writeInt(-1).writeBool(true).writeInt(-1)));
             return;
         }
         connection.order().submitWrite(bytes, request -> write(xid, writeRequest, request));
@@ -178,16 +197,23 @@ final class ZooKeeperRequestHandler {
 
     private void write(int xid, ZnodeWriteRequest writeRequest, PendingRequest request) {
         if (!connection.authentication().authorizer().canWrite()) {
-            request.complete(replies.headerOnly(xid, ZooKeeperReplyEncoder.ZXID_AT_SEND_TIME, ZooKeeperErrorCode.NO_AUTH));
+            request.complete(
+                    replies.headerOnly(
+                            xid,
+                            ZooKeeperReplyEncoder.ZXID_AT_SEND_TIME,
+                            ZooKeeperErrorCode.NO_AUTH));
             return;
         }
         writer.write(
                 connection.authentication().identities(),
                 writeRequest.changes(),
-                outcome -> connection.execute(() -> onWriteOutcome(xid, writeRequest, outcome, request)));
+                outcome ->
+                        connection.execute(
+                                () -> onWriteOutcome(xid, writeRequest, outcome, request)));
     }
 
-    private void onWriteOutcome(int xid, ZnodeWriteRequest writeRequest, WriteOutcome outcome, PendingRequest request) {
+    private void onWriteOutcome(
+            int xid, ZnodeWriteRequest writeRequest, WriteOutcome outcome, PendingRequest request) {
         if (ZnodeWriteRequest.closesConnection(outcome)) {
             connection.close();
         } else {
@@ -206,7 +232,10 @@ final class ZooKeeperRequestHandler {
                         connection.execute(
                                 () ->
                                         connection.send(
-                                                replies.headerOnly(xid, ZooKeeperReplyEncoder.ZXID_AT_SEND_TIME, ZooKeeperErrorCode.OK),
+                                                replies.headerOnly(
+                                                        xid,
+                                                        ZooKeeperReplyEncoder.ZXID_AT_SEND_TIME,
+                                                        ZooKeeperErrorCode.OK),
                                                 0));
                     } else {
                         connection.onSessionLost();
@@ -224,7 +253,9 @@ final class ZooKeeperRequestHandler {
                             coordination.closeSession(
                                     session.session(),
                                     session.generation(),
-                                    outcome -> connection.execute(() -> onSessionClosed(xid, outcome)));
+                                    outcome ->
+                                            connection.execute(
+                                                    () -> onSessionClosed(xid, outcome)));
                         });
     }
 
@@ -242,12 +273,18 @@ final class ZooKeeperRequestHandler {
                 .submitAsync(
                         request ->
                                 coordination.sync(
-                                        () -> connection.execute(() -> onSynced(xid, path, request)),
+                                        () ->
+                                                connection.execute(
+                                                        () -> onSynced(xid, path, request)),
                                         reason -> connection.onSessionLost()));
     }
 
     private void onSynced(int xid, String path, PendingRequest request) {
-        request.complete(replies.success(xid, ZooKeeperReplyEncoder.ZXID_AT_SEND_TIME, out -> out.writeString(path)));
+        request.complete(
+                replies.success(
+                        xid,
+                        ZooKeeperReplyEncoder.ZXID_AT_SEND_TIME,
+                        out -> out.writeString(path)));
     }
 
     private void setWatches(int xid, boolean includesPersistent, JuteReader in)
@@ -273,7 +310,8 @@ final class ZooKeeperRequestHandler {
             return replies.headerOnly(xid, zxid, ZooKeeperErrorCode.OK);
         }
         // Clients ignore this error, see reject.
-        LOG.info("Disconnecting {}: cannot restore its watches without read permission", connection);
+        LOG.info(
+                "Disconnecting {}: cannot restore its watches without read permission", connection);
         connection.onSessionLost();
         return replies.headerOnly(xid, zxid(), ZooKeeperErrorCode.NO_AUTH);
     }
@@ -310,7 +348,10 @@ final class ZooKeeperRequestHandler {
                             remove
                                     ? coordination.watches().remove(path, kinds, connection)
                                     : coordination.watches().has(path, kinds, connection);
-                    return replies.headerOnly(xid, zxid(), found ? ZooKeeperErrorCode.OK : ZooKeeperErrorCode.NO_WATCHER);
+                    return replies.headerOnly(
+                            xid,
+                            zxid(),
+                            found ? ZooKeeperErrorCode.OK : ZooKeeperErrorCode.NO_WATCHER);
                 });
     }
 
@@ -332,7 +373,8 @@ final class ZooKeeperRequestHandler {
 
     private ByteBuf ephemerals(int xid, String prefix, List<String> paths) {
         List<String> matching = paths.stream().filter(path -> path.startsWith(prefix)).toList();
-        return replies.success(xid, ZooKeeperReplyEncoder.ZXID_AT_SEND_TIME, out -> out.writeStrings(matching));
+        return replies.success(
+                xid, ZooKeeperReplyEncoder.ZXID_AT_SEND_TIME, out -> out.writeStrings(matching));
     }
 
     private ByteBuf whoAmI(int xid) {
@@ -343,9 +385,15 @@ final class ZooKeeperRequestHandler {
                 out -> {
                     out.writeInt(identities.size());
                     for (AclIdentity identity : identities) {
-                        int colon = identity.scheme().equals("digest") ? identity.id().indexOf(':') : -1;
+                        int colon =
+                                identity.scheme().equals("digest")
+                                        ? identity.id().indexOf(':')
+                                        : -1;
                         out.writeString(identity.scheme())
-                                .writeString(colon < 0 ? identity.id() : identity.id().substring(0, colon));
+                                .writeString(
+                                        colon < 0
+                                                ? identity.id()
+                                                : identity.id().substring(0, colon));
                     }
                 });
     }

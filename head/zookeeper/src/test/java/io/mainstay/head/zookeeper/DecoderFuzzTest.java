@@ -2,10 +2,10 @@ package io.mainstay.head.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.head.zookeeper.wire.ZooKeeperFrameDecoder;
 import io.mainstay.head.zookeeper.wire.JuteReader;
 import io.mainstay.head.zookeeper.wire.MalformedRecordException;
 import io.mainstay.head.zookeeper.wire.OpCode;
+import io.mainstay.head.zookeeper.wire.ZooKeeperFrameDecoder;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;

@@ -6,8 +6,8 @@ import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationLimits;
 import io.mainstay.coordination.watch.WatchManager;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.zookeeper.wire.ZooKeeperErrorCode;
 import io.mainstay.head.zookeeper.wire.OpCode;
+import io.mainstay.head.zookeeper.wire.ZooKeeperErrorCode;
 import io.mainstay.platform.sim.SimClock;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -54,7 +54,9 @@ class ReadOnlyModeTest {
                 new ZooKeeperHead(
                         coordination,
                         clients,
-                        new FourLetterCommands(new ZooKeeperServerStats(coordination, clients, "", Map.of(), Map::of)),
+                        new FourLetterCommands(
+                                new ZooKeeperServerStats(
+                                        coordination, clients, "", Map.of(), Map::of)),
                         SuperUsers.NONE,
                         SaslUsers.NONE,
                         Authenticator.allowAll(),

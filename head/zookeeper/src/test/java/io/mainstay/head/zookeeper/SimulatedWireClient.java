@@ -6,9 +6,9 @@ import static io.mainstay.kernel.group.SimHost.require;
 
 import io.mainstay.coordination.tree.Acl;
 import io.mainstay.coordination.tree.AclIdentity;
-import io.mainstay.head.zookeeper.wire.ZooKeeperErrorCode;
 import io.mainstay.head.zookeeper.wire.JuteWriter;
 import io.mainstay.head.zookeeper.wire.OpCode;
+import io.mainstay.head.zookeeper.wire.ZooKeeperErrorCode;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
@@ -95,7 +95,9 @@ final class SimulatedWireClient {
     private record Request(int xid, Consumer<ByteBuf> onResponse) {}
 
     SimulatedWireClient(
-            SharedObservations shared, Supplier<List<SimulatedZooKeeperServer>> servers, RandomGenerator random) {
+            SharedObservations shared,
+            Supplier<List<SimulatedZooKeeperServer>> servers,
+            RandomGenerator random) {
         this.shared = shared;
         this.servers = servers;
         this.random = random;
@@ -108,7 +110,9 @@ final class SimulatedWireClient {
             if (random.nextInt(4) == 0) {
                 connect(now);
             }
-        } else if (server == null || !server.host.isAlive() || now - lastReceivedAt > READ_TIMEOUT) {
+        } else if (server == null
+                || !server.host.isAlive()
+                || now - lastReceivedAt > READ_TIMEOUT) {
             disconnect();
         } else if (random.nextInt(200) == 0 && !shared.isQuiet) {
             disconnect();
@@ -136,7 +140,8 @@ final class SimulatedWireClient {
 
     private void connect(long now) {
         List<SimulatedZooKeeperServer> all = servers.get();
-        SimulatedZooKeeperServer chosen = all.isEmpty() ? null : all.get(random.nextInt(all.size()));
+        SimulatedZooKeeperServer chosen =
+                all.isEmpty() ? null : all.get(random.nextInt(all.size()));
         ZooKeeperHead head = chosen == null ? null : chosen.head();
         if (chosen == null || head == null) {
             return;
@@ -264,7 +269,10 @@ final class SimulatedWireClient {
                 int before = shared.version;
                 // Sync fails on a partitioned node, and the read after it may then be stale.
                 boolean[] synced = {false};
-                request(OpCode.SYNC, out -> out.writeString(REGISTER), response -> synced[0] = true);
+                request(
+                        OpCode.SYNC,
+                        out -> out.writeString(REGISTER),
+                        response -> synced[0] = true);
                 request(
                         OpCode.GET_DATA,
                         out -> out.writeString(REGISTER).writeBool(false),

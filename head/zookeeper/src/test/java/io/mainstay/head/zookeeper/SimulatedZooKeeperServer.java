@@ -8,8 +8,8 @@ import io.mainstay.coordination.state.CoordinationMachine;
 import io.mainstay.coordination.watch.WatchManager;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.kernel.group.SimHost;
-import io.mainstay.kernel.rpc.RpcTransport;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.rpc.RpcTransport;
 
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +57,9 @@ final class SimulatedZooKeeperServer {
                 new ZooKeeperHead(
                         coordination,
                         clients,
-                        new FourLetterCommands(new ZooKeeperServerStats(coordination, clients, "", Map.of(), Map::of)),
+                        new FourLetterCommands(
+                                new ZooKeeperServerStats(
+                                        coordination, clients, "", Map.of(), Map::of)),
                         SuperUsers.NONE,
                         SaslUsers.NONE,
                         Authenticator.allowAll(),

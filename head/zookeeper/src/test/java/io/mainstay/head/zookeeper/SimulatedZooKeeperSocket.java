@@ -27,7 +27,8 @@ final class SimulatedZooKeeperSocket {
 
     /// @param received receives each frame without its length prefix
     /// @param onClosed called once if the node closes the connection
-    SimulatedZooKeeperSocket(SimHost host, ZooKeeperHead head, Consumer<ByteBuf> received, Runnable onClosed) {
+    SimulatedZooKeeperSocket(
+            SimHost host, ZooKeeperHead head, Consumer<ByteBuf> received, Runnable onClosed) {
         this.host = host;
         this.received = received;
         this.onClosed = onClosed;
@@ -64,12 +65,14 @@ final class SimulatedZooKeeperSocket {
     }
 
     private void deliver(Runnable action) {
-        lastArrivalAtClient = Math.max(lastArrivalAtClient, host.nanos() + host.random().nextLong(2 * MS));
+        lastArrivalAtClient =
+                Math.max(lastArrivalAtClient, host.nanos() + host.random().nextLong(2 * MS));
         host.scheduleExternal(lastArrivalAtClient - host.nanos(), action);
     }
 
     void send(ByteBuf frame) {
-        lastArrivalAtServer = Math.max(lastArrivalAtServer, host.nanos() + host.random().nextLong(2 * MS));
+        lastArrivalAtServer =
+                Math.max(lastArrivalAtServer, host.nanos() + host.random().nextLong(2 * MS));
         host.schedule(
                 lastArrivalAtServer - host.nanos(),
                 () -> {

@@ -7,9 +7,9 @@ import io.mainstay.coordination.command.CoordinationCommandCodec;
 import io.mainstay.kernel.group.FaultMix;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.SimHost;
+import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.kernel.rpc.SimulatedRpcNetwork;
 
 import org.junit.jupiter.api.Test;
@@ -42,7 +42,8 @@ class WireSimulationTest {
     private static final class SimulatedEnsemble {
         final SimulatedRpcNetwork links = new SimulatedRpcNetwork();
         final TreeMap<Integer, SimulatedZooKeeperServer> servers = new TreeMap<>();
-        final SimulatedWireClient.SharedObservations shared = new SimulatedWireClient.SharedObservations();
+        final SimulatedWireClient.SharedObservations shared =
+                new SimulatedWireClient.SharedObservations();
         final List<SimulatedWireClient> clients = new ArrayList<>();
 
         private void begin(SimHost host) {
@@ -78,7 +79,9 @@ class WireSimulationTest {
         @Override
         public List<StateMachine<?, ?>> machines(SimHost host, int group) {
             SimulatedZooKeeperServer server = new SimulatedZooKeeperServer(host);
-            trees.computeIfAbsent(group, first -> new SimulatedEnsemble()).servers.put(host.node(), server);
+            trees.computeIfAbsent(group, first -> new SimulatedEnsemble())
+                    .servers
+                    .put(host.node(), server);
             return List.of(server.machine);
         }
 
@@ -107,7 +110,8 @@ class WireSimulationTest {
                     MachineId.COORDINATION,
                     CoordinationCommandCodec.LEVEL,
                     CoordinationCommandCodec.encode(
-                            new CoordinationCommand.AddToCounter("counter", random.nextInt(5) - 2)));
+                            new CoordinationCommand.AddToCounter(
+                                    "counter", random.nextInt(5) - 2)));
         }
 
         @Override

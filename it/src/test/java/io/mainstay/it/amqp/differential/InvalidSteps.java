@@ -76,8 +76,11 @@ record InvalidSteps(Random random, String prefix) {
                             "bind with a key that is no number to a hash",
                             raw -> {
                                 raw.exchangeDeclare(
-                                        prefix + HashExchangeSteps.EXCHANGE, "x-consistent-hash", true);
-                                raw.queueBind(prefix + "q0", prefix + HashExchangeSteps.EXCHANGE, "many");
+                                        prefix + HashExchangeSteps.EXCHANGE,
+                                        "x-consistent-hash",
+                                        true);
+                                raw.queueBind(
+                                        prefix + "q0", prefix + HashExchangeSteps.EXCHANGE, "many");
                             });
             case 18 ->
                     plain(

@@ -42,7 +42,11 @@ class QpidDifferentialTest {
             comparison.compare(all);
             System.out.printf(
                     "QpidDifferentialTest: %d scripts of %d steps, %d differences, %d scripts that Qpid does not answer the same twice (seed %d)%n",
-                    scripts, STEPS, comparison.differences().size(), comparison.nondeterministicCount(), seed);
+                    scripts,
+                    STEPS,
+                    comparison.differences().size(),
+                    comparison.nondeterministicCount(),
+                    seed);
             assertThat(String.join("\n", comparison.differences())).isEmpty();
         }
     }

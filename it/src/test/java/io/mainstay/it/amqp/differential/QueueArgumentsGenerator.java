@@ -46,7 +46,9 @@ record QueueArgumentsGenerator(
         if (oneIn(4)) {
             arguments.put(
                     "x-overflow",
-                    rejecting ? pick(List.of("reject-publish", "reject-publish-dlx")) : "drop-head");
+                    rejecting
+                            ? pick(List.of("reject-publish", "reject-publish-dlx"))
+                            : "drop-head");
         }
         if (oneIn(6) && mayHavePriorities(arguments)) {
             arguments.put("x-max-priority", 1 + random.nextInt(5));

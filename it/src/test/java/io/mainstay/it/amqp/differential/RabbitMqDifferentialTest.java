@@ -47,7 +47,11 @@ class RabbitMqDifferentialTest {
             }
             System.out.printf(
                     "RabbitMqDifferentialTest: %d scripts of %d steps, %d differences, %d scripts that RabbitMQ does not answer the same twice (seed %d)%n",
-                    scripts, STEPS, comparison.differences().size(), comparison.nondeterministicCount(), seed);
+                    scripts,
+                    STEPS,
+                    comparison.differences().size(),
+                    comparison.nondeterministicCount(),
+                    seed);
             assertThat(String.join("\n", comparison.differences())).isEmpty();
         }
     }
@@ -61,11 +65,14 @@ class RabbitMqDifferentialTest {
         List<String> lines = new ArrayList<>(ScriptTranscript.HEADER);
         comparison
                 .transcripts()
-                .forEach((seed, responses) -> lines.addAll(ScriptTranscript.lines(script(seed), responses)));
+                .forEach(
+                        (seed, responses) ->
+                                lines.addAll(ScriptTranscript.lines(script(seed), responses)));
         Files.write(Path.of(file), lines);
     }
 
     static BrokerEndpoint peer(NodeProcess node) {
-        return BrokerEndpoint.on(node.amqpPort(), "http://127.0.0.1:" + node.managementPort() + "/api/");
+        return BrokerEndpoint.on(
+                node.amqpPort(), "http://127.0.0.1:" + node.managementPort() + "/api/");
     }
 }

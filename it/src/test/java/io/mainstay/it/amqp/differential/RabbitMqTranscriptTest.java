@@ -33,7 +33,9 @@ class RabbitMqTranscriptTest {
                         .containsExactlyElementsOf(transcript.steps());
                 differences.append(
                         ScriptRunner.firstDifference(
-                                script, transcript.outcomes(), RabbitMqDifferentialTest.peer(node)));
+                                script,
+                                transcript.outcomes(),
+                                RabbitMqDifferentialTest.peer(node)));
             }
         }
         assertThat(differences.toString()).isEmpty();

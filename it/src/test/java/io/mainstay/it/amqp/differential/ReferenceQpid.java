@@ -3,8 +3,8 @@ package io.mainstay.it.amqp.differential;
 import com.rabbitmq.client.Connection;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.JavaProcess;
+import io.mainstay.testkit.ReservedPorts;
 
 import org.jspecify.annotations.Nullable;
 

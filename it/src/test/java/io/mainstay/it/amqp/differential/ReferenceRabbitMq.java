@@ -93,7 +93,8 @@ final class ReferenceRabbitMq implements AutoCloseable {
                         .redirectErrorStream(true)
                         .redirectOutput(home.resolve("log").toFile());
         builder.environment().putAll(environment);
-        ReferenceRabbitMq started = new ReferenceRabbitMq(port, apiPort, builder.start(), environment);
+        ReferenceRabbitMq started =
+                new ReferenceRabbitMq(port, apiPort, builder.start(), environment);
         try {
             Conditions.await("RabbitMQ", START_TIMEOUT, started::isReady);
             return started;

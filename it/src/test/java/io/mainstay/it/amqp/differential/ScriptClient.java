@@ -125,7 +125,8 @@ final class ScriptClient implements AutoCloseable {
         }
     }
 
-    private StepOutcome finishStep(String result, List<String> seen) throws IOException, TimeoutException {
+    private StepOutcome finishStep(String result, List<String> seen)
+            throws IOException, TimeoutException {
         closes.clear();
         for (int i = 0; i < CONNECTIONS; i++) {
             Connection connection = connections.get(i);
@@ -257,7 +258,8 @@ final class ScriptClient implements AutoCloseable {
     }
 
     /// Uses a separate channel, because some brokers treat deleting a missing object as an error.
-    private static void runIgnoringFailure(Connection cleaner, Cleaning cleaning) throws IOException {
+    private static void runIgnoringFailure(Connection cleaner, Cleaning cleaning)
+            throws IOException {
         Channel channel = cleaner.createChannel();
         try {
             cleaning.run(channel);

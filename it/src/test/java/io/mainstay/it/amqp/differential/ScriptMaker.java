@@ -50,7 +50,8 @@ final class ScriptMaker {
                         ScriptChannel.Mode.PLAIN);
         // Only some scripts have quorum queues, which are slow to create, or expiring messages,
         // which are slow to wait for.
-        queueArguments = new QueueArgumentsGenerator(random, prefix, oneIn(5), oneIn(4), oneIn(4), oneIn(4));
+        queueArguments =
+                new QueueArgumentsGenerator(random, prefix, oneIn(5), oneIn(4), oneIn(4), oneIn(4));
         globalPrefetch = oneIn(2);
         policies = new PolicySteps(random, prefix, queueArguments);
     }
@@ -75,7 +76,9 @@ final class ScriptMaker {
                 maker.policies.names(),
                 maker.modes,
                 true,
-                maker.queueArguments.quorum() ? AmqpScript.ComparedCounts.MESSAGES : AmqpScript.ComparedCounts.ALL,
+                maker.queueArguments.quorum()
+                        ? AmqpScript.ComparedCounts.MESSAGES
+                        : AmqpScript.ComparedCounts.ALL,
                 maker.queueArguments.expiring() ? 120 : 0,
                 AmqpScript.withoutPrefix(maker.prefix, made));
     }
@@ -111,7 +114,9 @@ final class ScriptMaker {
         return switch (random.nextInt(43)) {
             case 0 -> declareQueue(random.nextInt(QueueArgumentsGenerator.QUEUES));
             case 1 ->
-                    oneIn(2) ? declareAgain() : declareQueue(random.nextInt(QueueArgumentsGenerator.QUEUES));
+                    oneIn(2)
+                            ? declareAgain()
+                            : declareQueue(random.nextInt(QueueArgumentsGenerator.QUEUES));
             case 2 -> declareExchange(random.nextInt(QueueArgumentsGenerator.EXCHANGES));
             case 3, 4, 5 -> bind();
             case 6 -> oneIn(2) ? unbind() : bindExchanges();
@@ -138,7 +143,8 @@ final class ScriptMaker {
         boolean durable = !oneIn(4);
         boolean exclusive = oneIn(8);
         boolean autoDelete = oneIn(8);
-        ScriptStep declaration = declareQueue(number, queue, durable, exclusive, autoDelete, arguments);
+        ScriptStep declaration =
+                declareQueue(number, queue, durable, exclusive, autoDelete, arguments);
         declarations.add(declaration);
         return declaration;
     }

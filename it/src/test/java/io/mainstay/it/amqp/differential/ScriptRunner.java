@@ -24,8 +24,8 @@ final class ScriptRunner {
     /// Runs the script up to the first step whose outcome is not the expected one.
     ///
     /// @return a readable report of the steps so far and both outcomes; empty if nothing differs
-    static String firstDifference(AmqpScript script, List<StepOutcome> expected, BrokerEndpoint broker)
-            throws Exception {
+    static String firstDifference(
+            AmqpScript script, List<StepOutcome> expected, BrokerEndpoint broker) throws Exception {
         try (ScriptClient client = new ScriptClient(broker, script)) {
             for (int i = 0; i < expected.size(); i++) {
                 StepOutcome response = client.runStep(script.steps().get(i), expected.get(i));
@@ -39,7 +39,8 @@ final class ScriptRunner {
         }
     }
 
-    private static String difference(AmqpScript script, List<StepOutcome> expected, int at, StepOutcome response) {
+    private static String difference(
+            AmqpScript script, List<StepOutcome> expected, int at, StepOutcome response) {
         StringBuilder text = new StringBuilder();
         text.append("script ").append(script.seed()).append(' ').append(script.modes());
         for (int i = 0; i < at; i++) {

@@ -1,7 +1,7 @@
 package io.mainstay.it.gateway.differential;
 
-import io.mainstay.it.gateway.differential.RecordingUpstream.RecordedRequest;
 import io.mainstay.it.gateway.differential.RawHttpRequest.Reply;
+import io.mainstay.it.gateway.differential.RecordingUpstream.RecordedRequest;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +19,12 @@ final class ExchangeNormalizer {
 
     /// Body framing and hop-by-hop headers.
     private static final Set<String> IGNORED_REQUEST_HEADERS =
-            Set.of("content-length", "transfer-encoding", "connection", RecordingUpstream.NUMBER_HEADER, "forwarded");
+            Set.of(
+                    "content-length",
+                    "transfer-encoding",
+                    "connection",
+                    RecordingUpstream.NUMBER_HEADER,
+                    "forwarded");
 
     private static final Set<String> IGNORED_RESPONSE_HEADERS =
             Set.of("content-length", "transfer-encoding", "connection", "date", "keep-alive");

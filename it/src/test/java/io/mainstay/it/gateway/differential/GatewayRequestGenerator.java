@@ -191,7 +191,12 @@ final class GatewayRequestGenerator {
             field(
                     head,
                     "Cookie",
-                    pick(List.of("taste=chocolate", "a=b; taste=chip", "taste=salt", "other=chip")));
+                    pick(
+                            List.of(
+                                    "taste=chocolate",
+                                    "a=b; taste=chip",
+                                    "taste=salt",
+                                    "other=chip")));
         }
         if (random.nextInt(3) == 0) {
             field(

@@ -29,7 +29,8 @@ final class RecordingUpstream implements AutoCloseable {
     private final Map<String, RecordedRequest> seen = new ConcurrentHashMap<>();
 
     /// @param fields the headers, with lower-case names and values in order
-    record RecordedRequest(String method, String target, TreeMap<String, List<String>> fields, String body) {}
+    record RecordedRequest(
+            String method, String target, TreeMap<String, List<String>> fields, String body) {}
 
     RecordingUpstream() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -61,7 +62,8 @@ final class RecordingUpstream implements AutoCloseable {
                         fields,
                         body));
         int status = 200;
-        for (String field : String.join("|", fields.getOrDefault(RESPONSE_HEADER, List.of())).split("\\|")) {
+        for (String field :
+                String.join("|", fields.getOrDefault(RESPONSE_HEADER, List.of())).split("\\|")) {
             int equals = field.indexOf('=');
             if (field.startsWith("Status=")) {
                 status = Integer.parseInt(field.substring(equals + 1));

@@ -2,13 +2,13 @@ package io.mainstay.it.gateway.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.it.gateway.differential.RecordingUpstream.RecordedRequest;
 import io.mainstay.it.gateway.differential.RawHttpRequest.Reply;
+import io.mainstay.it.gateway.differential.RecordingUpstream.RecordedRequest;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.ReservedPorts;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,7 +99,9 @@ class SpringCloudGatewayTest {
         for (int kind = 0; kind < GatewayRequestGenerator.kinds(); kind++) {
             String about = GatewayRequestGenerator.clause(kind);
             Set<Boolean> sides = new HashSet<>();
-            for (int i = 0; i < each || needsMoreRequests(sides, tally, about) && i < MAX_REQUESTS; i++) {
+            for (int i = 0;
+                    i < each || needsMoreRequests(sides, tally, about) && i < MAX_REQUESTS;
+                    i++) {
                 RawHttpRequest request = questions.next(kind);
                 String expected = exchange(service, request, theirs, "t" + ++number);
                 boolean held = expected.contains("x-route: [p");
@@ -109,7 +111,8 @@ class SpringCloudGatewayTest {
                 if (!expected.equals(got)) {
                     String reason = GatewayDeviations.reason(request, expected, got);
                     if (reason.isEmpty()) {
-                        differences.putIfAbsent(request.route(), describeDifference(request, expected, got));
+                        differences.putIfAbsent(
+                                request.route(), describeDifference(request, expected, got));
                     } else {
                         meant.add(reason);
                     }
@@ -133,11 +136,13 @@ class SpringCloudGatewayTest {
 
     /// Returns whether more requests would improve coverage. They do not for a predicate on a past
     /// date.
-    private static boolean needsMoreRequests(Set<Boolean> sides, ClauseCoverage tally, String about) {
+    private static boolean needsMoreRequests(
+            Set<Boolean> sides, ClauseCoverage tally, String about) {
         return Boolean.getBoolean("mainstay.long") && sides.size() == 2 && !tally.isEnough(about);
     }
 
-    private static String exchange(RecordingUpstream service, RawHttpRequest request, int port, String number)
+    private static String exchange(
+            RecordingUpstream service, RawHttpRequest request, int port, String number)
             throws Exception {
         Reply reply = request.send(port, number);
         RecordedRequest seen = service.take(number);

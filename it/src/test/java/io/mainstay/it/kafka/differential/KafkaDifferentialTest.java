@@ -3,8 +3,8 @@ package io.mainstay.it.kafka.differential;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.kafka.KafkaProcess;
-import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

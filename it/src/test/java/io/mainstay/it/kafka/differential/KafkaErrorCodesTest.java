@@ -213,7 +213,8 @@ class KafkaErrorCodesTest {
     void subtractingFromAGroupSettingDoesNotSetIt() {
         KafkaMessage subtract =
                 of("name", "share.auto.offset.reset", "config_operation", 3, "value", "earliest");
-        KafkaMessage group = of("resource_type", 32, "resource_name", "s", "configs", List.of(subtract));
+        KafkaMessage group =
+                of("resource_type", 32, "resource_name", "s", "configs", List.of(subtract));
         expect(
                 ApiKeys.INCREMENTAL_ALTER_CONFIGS,
                 1,

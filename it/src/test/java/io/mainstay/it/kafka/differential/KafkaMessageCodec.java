@@ -70,11 +70,13 @@ final class KafkaMessageCodec {
         if (type instanceof TaggedFields) {
             return new TreeMap<Integer, Object>();
         }
-        if (value.equals(KafkaMessage.NULL) && (type.isNullable() || type instanceof NullableSchema)) {
+        if (value.equals(KafkaMessage.NULL)
+                && (type.isNullable() || type instanceof NullableSchema)) {
             return null;
         }
         if (type instanceof Schema schema) {
-            return struct(schema, value instanceof KafkaMessage message ? message : KafkaMessage.of());
+            return struct(
+                    schema, value instanceof KafkaMessage message ? message : KafkaMessage.of());
         }
         if (type.isArray()) {
             Type element = type.arrayElementType().orElseThrow();

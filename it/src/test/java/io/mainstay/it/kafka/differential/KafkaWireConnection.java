@@ -60,7 +60,8 @@ final class KafkaWireConnection implements Closeable {
         }
     }
 
-    private KafkaMessage exchange(ApiKeys api, short version, KafkaMessage request) throws IOException {
+    private KafkaMessage exchange(ApiKeys api, short version, KafkaMessage request)
+            throws IOException {
         Socket open = open();
         RequestHeader header = new RequestHeader(api, version, "differential", ++correlationId);
         ByteBuffer head =
@@ -100,7 +101,8 @@ final class KafkaWireConnection implements Closeable {
         socket = opened;
         if (authenticates) {
             exchange(ApiKeys.SASL_HANDSHAKE, (short) 1, KafkaMessage.of("mechanism", "PLAIN"));
-            KafkaMessage response = exchange(ApiKeys.SASL_AUTHENTICATE, (short) 1, plainToken(PASSWORD));
+            KafkaMessage response =
+                    exchange(ApiKeys.SASL_AUTHENTICATE, (short) 1, plainToken(PASSWORD));
             assertThat(response.errors()).isEmpty();
         }
         return opened;

@@ -55,7 +55,8 @@ record ProduceBatch(
     private static final int COUNT_AT = 57;
 
     ProduceBatch withProducerId(long id) {
-        return new ProduceBatch(id, producerEpoch, sequence, transactional, compression, records, flaw);
+        return new ProduceBatch(
+                id, producerEpoch, sequence, transactional, compression, records, flaw);
     }
 
     MemoryRecords encode() {

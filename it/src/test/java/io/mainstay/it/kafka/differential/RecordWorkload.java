@@ -1,9 +1,9 @@
 package io.mainstay.it.kafka.differential;
 
-import static io.mainstay.it.kafka.differential.RequestEpisode.ANY;
-import static io.mainstay.it.kafka.differential.RequestEpisode.TIMEOUT_MS;
 import static io.mainstay.it.kafka.differential.KafkaMessage.NULL;
 import static io.mainstay.it.kafka.differential.KafkaMessage.of;
+import static io.mainstay.it.kafka.differential.RequestEpisode.ANY;
+import static io.mainstay.it.kafka.differential.RequestEpisode.TIMEOUT_MS;
 
 import io.mainstay.it.kafka.differential.ProduceBatch.Flaw;
 import io.mainstay.it.kafka.differential.RequestEpisode.Topic;
@@ -53,7 +53,8 @@ final class RecordWorkload {
     }
 
     void run() {
-        KafkaMessage producer = e.send(ApiKeys.INIT_PRODUCER_ID, 0, ANY, TransactionWorkload.init(NULL));
+        KafkaMessage producer =
+                e.send(ApiKeys.INIT_PRODUCER_ID, 0, ANY, TransactionWorkload.init(NULL));
         for (int i = 0; i < 50; i++) {
             e.<Runnable>pick(
                             this::produce,
@@ -114,7 +115,8 @@ final class RecordWorkload {
                 e.oneIn(2) ? CompressionType.NONE : e.pick(CompressionType.values());
         int partition = partition();
         KafkaMessage request =
-                produceRequest(partition, new ProduceBatch(-1, -1, -1, false, compression, records, flaw));
+                produceRequest(
+                        partition, new ProduceBatch(-1, -1, -1, false, compression, records, flaw));
         if (e.fuzz(ApiKeys.PRODUCE, e.oneIn(12) ? request.with("acks", e.pick(0, 0, 2)) : request)
                 .isSuccess()) {
             ends[partition] += records.size();
@@ -222,7 +224,8 @@ final class RecordWorkload {
                         e.pick(-1, 0),
                         "timestamp",
                         timestamp);
-        List<KafkaMessage> partitions = e.oneIn(20) ? List.of(partition, partition) : List.of(partition);
+        List<KafkaMessage> partitions =
+                e.oneIn(20) ? List.of(partition, partition) : List.of(partition);
         e.fuzz(
                 ApiKeys.LIST_OFFSETS,
                 of(

@@ -166,7 +166,8 @@ final class RequestEpisode {
     }
 
     /// Compares two responses and records the unintended differences.
-    void compare(ApiKeys api, int version, KafkaMessage request, KafkaMessage kafka, KafkaMessage node) {
+    void compare(
+            ApiKeys api, int version, KafkaMessage request, KafkaMessage kafka, KafkaMessage node) {
         transcript.add(
                 "%s %s v%d %s%n  Kafka %s%n  node  %s"
                         .formatted(prefix, api.name, version, request, kafka, node));

@@ -135,7 +135,11 @@ final class ResponseComparison {
                 compare(path, parent, one, other);
             } else {
                 Object present = left.containsKey(key) ? one : other;
-                add(path + ".element", present instanceof KafkaMessage it ? it : parent, one, other);
+                add(
+                        path + ".element",
+                        present instanceof KafkaMessage it ? it : parent,
+                        one,
+                        other);
             }
         }
     }

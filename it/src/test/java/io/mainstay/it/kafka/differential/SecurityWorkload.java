@@ -1,8 +1,8 @@
 package io.mainstay.it.kafka.differential;
 
-import static io.mainstay.it.kafka.differential.RequestEpisode.ANY;
 import static io.mainstay.it.kafka.differential.KafkaMessage.NULL;
 import static io.mainstay.it.kafka.differential.KafkaMessage.of;
+import static io.mainstay.it.kafka.differential.RequestEpisode.ANY;
 
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -186,14 +186,19 @@ final class SecurityWorkload {
                         kafka,
                         node,
                         ApiKeys.SASL_AUTHENTICATE,
-                        KafkaWireConnection.plainToken(e.oneIn(4) ? "wrong" : KafkaWireConnection.PASSWORD));
+                        KafkaWireConnection.plainToken(
+                                e.oneIn(4) ? "wrong" : KafkaWireConnection.PASSWORD));
             }
         } catch (IOException closing) {
             throw new UncheckedIOException(closing);
         }
     }
 
-    private int exchange(KafkaWireConnection kafka, KafkaWireConnection node, ApiKeys api, KafkaMessage request) {
+    private int exchange(
+            KafkaWireConnection kafka,
+            KafkaWireConnection node,
+            ApiKeys api,
+            KafkaMessage request) {
         int version = e.servers.useVersion(api, 0, ANY, e.random);
         e.compare(
                 api,

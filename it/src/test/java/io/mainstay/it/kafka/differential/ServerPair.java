@@ -77,7 +77,8 @@ final class ServerPair {
                 of("transactional_id", BARRIER, "transaction_timeout_ms", 60_000));
     }
 
-    private static void await(KafkaWireConnection server, ApiKeys api, int version, KafkaMessage request) {
+    private static void await(
+            KafkaWireConnection server, ApiKeys api, int version, KafkaMessage request) {
         Conditions.await(
                 api.name + " succeeds",
                 DEADLINE,

@@ -1,9 +1,9 @@
 package io.mainstay.it.kafka.differential;
 
-import static io.mainstay.it.kafka.differential.RequestEpisode.ANY;
-import static io.mainstay.it.kafka.differential.RequestEpisode.TIMEOUT_MS;
 import static io.mainstay.it.kafka.differential.KafkaMessage.NULL;
 import static io.mainstay.it.kafka.differential.KafkaMessage.of;
+import static io.mainstay.it.kafka.differential.RequestEpisode.ANY;
+import static io.mainstay.it.kafka.differential.RequestEpisode.TIMEOUT_MS;
 
 import io.mainstay.it.kafka.differential.ProduceBatch.Flaw;
 import io.mainstay.testkit.Conditions;
@@ -64,7 +64,8 @@ final class ShareWorkload {
 
     private void produce() {
         List<KafkaMessage> content = records.records();
-        ProduceBatch batch = new ProduceBatch(-1, -1, -1, false, CompressionType.NONE, content, Flaw.NONE);
+        ProduceBatch batch =
+                new ProduceBatch(-1, -1, -1, false, CompressionType.NONE, content, Flaw.NONE);
         e.send(ApiKeys.PRODUCE, 0, ANY, records.produceRequest(0, batch));
         end += content.size();
     }

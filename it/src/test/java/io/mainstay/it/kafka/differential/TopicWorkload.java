@@ -1,9 +1,9 @@
 package io.mainstay.it.kafka.differential;
 
-import static io.mainstay.it.kafka.differential.RequestEpisode.ANY;
-import static io.mainstay.it.kafka.differential.RequestEpisode.TIMEOUT_MS;
 import static io.mainstay.it.kafka.differential.KafkaMessage.NULL;
 import static io.mainstay.it.kafka.differential.KafkaMessage.of;
+import static io.mainstay.it.kafka.differential.RequestEpisode.ANY;
+import static io.mainstay.it.kafka.differential.RequestEpisode.TIMEOUT_MS;
 
 import io.mainstay.it.kafka.differential.RequestEpisode.Topic;
 

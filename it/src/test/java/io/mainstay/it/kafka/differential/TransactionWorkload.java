@@ -1,8 +1,8 @@
 package io.mainstay.it.kafka.differential;
 
-import static io.mainstay.it.kafka.differential.RequestEpisode.ANY;
 import static io.mainstay.it.kafka.differential.KafkaMessage.NULL;
 import static io.mainstay.it.kafka.differential.KafkaMessage.of;
+import static io.mainstay.it.kafka.differential.RequestEpisode.ANY;
 
 import io.mainstay.it.kafka.differential.ProduceBatch.Flaw;
 

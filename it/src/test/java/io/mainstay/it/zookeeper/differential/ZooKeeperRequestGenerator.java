@@ -38,7 +38,9 @@ import java.util.Random;
 final class ZooKeeperRequestGenerator {
 
     private static final String[] NAMES = {"", "/a", "/a/b", "/a/b/c", "/a/d", "/e", "/e/f", "/g"};
-    private static final String[] INVALID_PATHS = {"x", "//", "/a/", "/a//b", "/./a", "/a/..", "/\u0001"};
+    private static final String[] INVALID_PATHS = {
+        "x", "//", "/a/", "/a//b", "/./a", "/a/..", "/\u0001"
+    };
     private static final int MAX_LEARNT = 8;
     private static final long TTL_MS = 10_000_000;
 
@@ -161,8 +163,7 @@ final class ZooKeeperRequestGenerator {
         String path = path() + (numbered ? "/n-" : "");
         return switch (random.nextInt(10)) {
             case 0 ->
-                    new Request(
-                            OpCode.createContainer, new CreateRequest(path, data(), acl(), 4));
+                    new Request(OpCode.createContainer, new CreateRequest(path, data(), acl(), 4));
             case 1 ->
                     new Request(
                             OpCode.createTTL,

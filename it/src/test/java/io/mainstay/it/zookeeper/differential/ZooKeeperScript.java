@@ -68,7 +68,8 @@ final class ZooKeeperScript {
                 try {
                     script.step(client);
                 } catch (EOFException | SocketException closed) {
-                    script.openNewSession(client, script.lastRequest + " -> the connection is closed");
+                    script.openNewSession(
+                            client, script.lastRequest + " -> the connection is closed");
                 }
             }
         } finally {

@@ -69,7 +69,8 @@ final class PublishedSuiteRunner {
         LauncherDiscoveryRequest request =
                 LauncherDiscoveryRequestBuilder.request().selectors(selector).build();
         String className = one ? name.substring(0, name.indexOf('#')) : name;
-        Results results = new Results(className.substring(className.lastIndexOf('.') + 1), excluded);
+        Results results =
+                new Results(className.substring(className.lastIndexOf('.') + 1), excluded);
         LauncherFactory.create().execute(request, results);
         assertThat(results.failed).isEmpty();
         assertThat(results.passed).isPositive();

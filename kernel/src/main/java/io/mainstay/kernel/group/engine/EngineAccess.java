@@ -1,8 +1,7 @@
 package io.mainstay.kernel.group.engine;
 
-import io.mainstay.kernel.group.log.EntrySerde;
-
 import io.mainstay.common.Check;
+import io.mainstay.kernel.group.log.EntrySerde;
 
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -65,8 +64,10 @@ public final class EngineAccess {
             field(FollowerState.class, "hasFetchedFromLeader", boolean.class);
     private static final VarHandle LISTENERS =
             field(KafkaRaftClient.class, "listenerContexts", Map.class);
-    private static final VarHandle LAST_SENT = field(listenerContext(), "lastSent", BatchReader.class);
-    private static final VarHandle LISTENER_NEXT_OFFSET = field(listenerContext(), "nextOffset", long.class);
+    private static final VarHandle LAST_SENT =
+            field(listenerContext(), "lastSent", BatchReader.class);
+    private static final VarHandle LISTENER_NEXT_OFFSET =
+            field(listenerContext(), "nextOffset", long.class);
 
     private static final VarHandle VOTER_STATES =
             field(LeaderState.class, "voterStates", Map.class);
@@ -181,7 +182,8 @@ public final class EngineAccess {
     ///
     /// @param candidate the node that requests the vote
     /// @param nowMs the time on the engine's clock
-    public static void forgetUnreachableLeader(KafkaRaftClient<?> client, int candidate, long nowMs) {
+    public static void forgetUnreachableLeader(
+            KafkaRaftClient<?> client, int candidate, long nowMs) {
         QuorumState quorum = quorum(client);
         if (quorum.isFollower()) {
             FollowerState follower = quorum.followerStateOrThrow();
@@ -203,7 +205,8 @@ public final class EngineAccess {
             return quorum.isLeader();
         }
         FollowerState follower = quorum.followerStateOrThrow();
-        return (boolean) HAS_FETCHED.getVolatile(follower) && !follower.hasFetchTimeoutExpired(nowMs);
+        return (boolean) HAS_FETCHED.getVolatile(follower)
+                && !follower.hasFetchTimeoutExpired(nowMs);
     }
 
     private static KRaftControlRecordStateMachine controlRecords(KafkaRaftClient<?> client) {
@@ -238,7 +241,8 @@ public final class EngineAccess {
     /// batch and an extra poll of the engine.
     static void pauseCommits(
             KafkaRaftClient<ByteBuffer> client, RaftClient.Listener<ByteBuffer> listener) {
-        LAST_SENT.setVolatile(contextOf(client, listener), (BatchReader<?>) new UnboundedBatchReader());
+        LAST_SENT.setVolatile(
+                contextOf(client, listener), (BatchReader<?>) new UnboundedBatchReader());
     }
 
     /// Undoes [#pauseCommits]. The engine reports leadership only after the listener has received
@@ -259,7 +263,8 @@ public final class EngineAccess {
     private static Object contextOf(
             KafkaRaftClient<ByteBuffer> client, RaftClient.Listener<ByteBuffer> listener) {
         return Check.present(
-                ((Map<?, ?>) LISTENERS.get(client)).get(listener), "the listener is not registered with the raft engine");
+                ((Map<?, ?>) LISTENERS.get(client)).get(listener),
+                "the listener is not registered with the raft engine");
     }
 
     private static final class UnboundedBatchReader implements BatchReader<ByteBuffer> {

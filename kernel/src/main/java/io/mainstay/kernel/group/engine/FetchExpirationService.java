@@ -49,7 +49,8 @@ public final class FetchExpirationService implements ExpirationService {
                 if (first.deadline > now) {
                     return first.deadline - now;
                 }
-                first.future.completeExceptionally(new TimeoutException("no new data before the fetch timeout"));
+                first.future.completeExceptionally(
+                        new TimeoutException("no new data before the fetch timeout"));
             }
             waiting.remove();
         }

@@ -1,10 +1,9 @@
 package io.mainstay.kernel.group.engine;
 
 import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.kernel.group.engine.ReadIndex.Read;
 import io.mainstay.kernel.group.transport.RaftFrame;
 import io.mainstay.kernel.group.transport.RaftOutbox;
-
-import io.mainstay.kernel.group.engine.ReadIndex.Read;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +59,11 @@ public final class FollowerReadIndex {
         requestedAt = now;
         int leader = group.leader;
         if (leader >= 0 && leader != group.nodeId) {
-            outbox.sendRequest(leader, RaftFrame.readIndexRequest(group.id, requestId, incarnation), 0, () -> {});
+            outbox.sendRequest(
+                    leader,
+                    RaftFrame.readIndexRequest(group.id, requestId, incarnation),
+                    0,
+                    () -> {});
         }
     }
 
@@ -99,7 +102,9 @@ public final class FollowerReadIndex {
                     group.runOnDriver(
                             () ->
                                     outbox.sendResponse(
-                                            node, RaftFrame.readIndexResponse(group.id, id, from, index), 0));
+                                            node,
+                                            RaftFrame.readIndexResponse(group.id, id, from, index),
+                                            0));
                 };
         if (group.leaderTerm >= 0) {
             group.readRequests.add(

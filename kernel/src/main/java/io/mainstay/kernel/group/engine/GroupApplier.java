@@ -12,10 +12,9 @@ import io.mainstay.kernel.group.payload.LivePayloads;
 import io.mainstay.kernel.group.payload.PayloadRecord;
 import io.mainstay.kernel.group.payload.PayloadRelocation;
 import io.mainstay.kernel.group.payload.PayloadTransferRange;
+import io.mainstay.kernel.group.proposal.PendingProposals.Pending;
 import io.mainstay.kernel.group.snapshot.SnapshotScheduler;
 import io.mainstay.kernel.group.snapshot.SnapshotStore;
-
-import io.mainstay.kernel.group.proposal.PendingProposals.Pending;
 import io.mainstay.platform.Disk;
 import io.mainstay.platform.Threads;
 
@@ -89,7 +88,8 @@ public final class GroupApplier {
         this.machines = machines;
         this.snapshots = snapshots;
         this.payloads = payloads;
-        this.largeCommandReader = new LargeCommandReader(log, group.journal, machines, group.largeCommands());
+        this.largeCommandReader =
+                new LargeCommandReader(log, group.journal, machines, group.largeCommands());
         this.snapshotScheduler =
                 new SnapshotScheduler(
                         group,
@@ -186,7 +186,9 @@ public final class GroupApplier {
             return false;
         } catch (IOException | RuntimeException | Error e) {
             group.fence(
-                    applyingOffset < 0 ? "restoring its snapshot" : "applying offset " + applyingOffset,
+                    applyingOffset < 0
+                            ? "restoring its snapshot"
+                            : "applying offset " + applyingOffset,
                     e,
                     applyingOffset);
             stop();
@@ -278,7 +280,8 @@ public final class GroupApplier {
         if (nextOffset > before) {
             if (hasNewTimestamp) {
                 hasNewTimestamp = false;
-                group.time.onEntryApplied(lastTimeMs, group.leaderTerm < 0 && nextOffset > log.endAtStart());
+                group.time.onEntryApplied(
+                        lastTimeMs, group.leaderTerm < 0 && nextOffset > log.endAtStart());
             }
             group.applied = nextOffset - 1;
             effects.forEach(effect -> group.runCallback("effect", effect));
@@ -293,7 +296,8 @@ public final class GroupApplier {
 
     private void failAll(List<PendingReply> pendingReplies, Throwable cause) {
         for (PendingReply reply : pendingReplies) {
-            reply.complete(group, new ProposalOutcome.Unknown("raft group " + group.name + ": " + cause));
+            reply.complete(
+                    group, new ProposalOutcome.Unknown("raft group " + group.name + ": " + cause));
         }
     }
 
@@ -368,7 +372,9 @@ public final class GroupApplier {
                 if (waiting != null) {
                     pendingReplies.add(
                             new PendingReply(
-                                    null, waiting, new ProposalOutcome.Applied(record.offset(), replies)));
+                                    null,
+                                    waiting,
+                                    new ProposalOutcome.Applied(record.offset(), replies)));
                 }
             }
         }
@@ -387,7 +393,8 @@ public final class GroupApplier {
         return machines.apply(applyingOffset, entryBytes, entry, replies, effects);
     }
 
-    private ProposalOutcome outcome(Pending pending, BatchRef ref, long offset, List<Object> replies) {
+    private ProposalOutcome outcome(
+            Pending pending, BatchRef ref, long offset, List<Object> replies) {
         if (pending.term() != ref.epoch) {
             return new ProposalOutcome.Rejected(
                     ProposalOutcome.Reason.NOT_LEADER,
@@ -404,7 +411,13 @@ public final class GroupApplier {
 
     /// Takes a snapshot if one is due; returns true if it took one.
     boolean snapshotIfDue() {
-        return snapshotScheduler.snapshotIfDue(stopped, largeCommandReader.isIncomplete(), nextOffset, lastEpoch, lastTimeMs, entryBytes);
+        return snapshotScheduler.snapshotIfDue(
+                stopped,
+                largeCommandReader.isIncomplete(),
+                nextOffset,
+                lastEpoch,
+                lastTimeMs,
+                entryBytes);
     }
 
     /// Called when the node stops, on any thread, after the apply thread has stopped.
@@ -434,7 +447,8 @@ public final class GroupApplier {
             }
             LivePayloads live = livePayloadsIn(records.getFirst().start(), records.getLast().end());
             if (live.count() > 0) {
-                PayloadRelocation relocation = new PayloadRelocation(group, payloads, records, live, nextOffset - 1);
+                PayloadRelocation relocation =
+                        new PayloadRelocation(group, payloads, records, live, nextOffset - 1);
                 payloads.onRelocationStarted(relocation);
                 return new RelocationStep.Copy(relocation);
             }
@@ -536,7 +550,9 @@ public final class GroupApplier {
     /// An outcome to deliver after the views are published. Either `pending` or `submission` is
     /// set.
     private record PendingReply(
-            @Nullable Pending pending, LocalGroup.@Nullable OutcomeListener submission, ProposalOutcome outcome) {
+            @Nullable Pending pending,
+            LocalGroup.@Nullable OutcomeListener submission,
+            ProposalOutcome outcome) {
 
         void complete(LocalGroup group, ProposalOutcome result) {
             if (pending != null) {

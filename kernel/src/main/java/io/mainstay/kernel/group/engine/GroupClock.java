@@ -65,7 +65,8 @@ public class GroupClock {
         if (soleVoter && wall > extrapolated) {
             return wall;
         }
-        return extrapolated + Math.clamp(wall - extrapolated, -elapsed / SLEW_DIVISOR, elapsed / SLEW_DIVISOR);
+        return extrapolated
+                + Math.clamp(wall - extrapolated, -elapsed / SLEW_DIVISOR, elapsed / SLEW_DIVISOR);
     }
 
     /// Returns this node's wall clock.

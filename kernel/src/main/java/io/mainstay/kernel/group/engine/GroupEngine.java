@@ -1,7 +1,9 @@
 package io.mainstay.kernel.group.engine;
 
+import io.mainstay.common.Check;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.kernel.group.ProposalOutcome.Reason;
 import io.mainstay.kernel.group.log.BatchMemoryPool;
 import io.mainstay.kernel.group.log.JournalStateStore;
 import io.mainstay.kernel.group.log.LargeCommandWriter;
@@ -11,9 +13,6 @@ import io.mainstay.kernel.group.proposal.ProposalAdmission;
 import io.mainstay.kernel.group.snapshot.SnapshotStore;
 import io.mainstay.kernel.group.transport.RaftFrame;
 import io.mainstay.kernel.group.transport.RaftFrameDispatcher;
-
-import io.mainstay.common.Check;
-import io.mainstay.kernel.group.ProposalOutcome.Reason;
 
 import org.apache.kafka.raft.BatchReader;
 import org.apache.kafka.raft.KafkaRaftClient;
@@ -149,7 +148,10 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
             boolean paused = peers.membership().pausesAppends();
             boolean appended = !paused && appendBatch();
             long expiry = peers.expirations().expire();
-            if (appended || paused || queue.hasMessages() || group.clock.nanoTime() - nextPollAt >= 0) {
+            if (appended
+                    || paused
+                    || queue.hasMessages()
+                    || group.clock.nanoTime() - nextPollAt >= 0) {
                 nextPollAt = poll();
             }
             if (group.journal.end() > before && memoryOnlyEnd == memoryBefore) {
@@ -168,7 +170,9 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
             if (group.proposals.isEmpty()) {
                 return wait;
             }
-            return largeCommandWriter.isThrottled(group.applied) ? Math.min(wait, THROTTLED_NANOS) : 0;
+            return largeCommandWriter.isThrottled(group.applied)
+                    ? Math.min(wait, THROTTLED_NANOS)
+                    : 0;
         } catch (IOException | RuntimeException | Error e) {
             group.fence("its raft engine", e);
             return Long.MAX_VALUE;
@@ -190,7 +194,8 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
             return;
         }
         earlyAcks.acknowledge();
-        if (memoryOnlyEnd > group.memoryOnlyEnd && group.log.endOffset().offset() >= memoryOnlyEnd) {
+        if (memoryOnlyEnd > group.memoryOnlyEnd
+                && group.log.endOffset().offset() >= memoryOnlyEnd) {
             group.memoryOnlyEnd = memoryOnlyEnd;
             applySignal.markPending();
         }
@@ -254,7 +259,10 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         }
         int term = group.activeLeaderTerm();
         Proposal first = group.proposals.peek();
-        if (first != null && term >= 0 && first.isAllowedInTerm(term) && largeCommandWriter.hasChunks(first, term)) {
+        if (first != null
+                && term >= 0
+                && first.isAllowedInTerm(term)
+                && largeCommandWriter.hasChunks(first, term)) {
             return !largeCommandWriter.isThrottled(group.applied) && appendChunk(first, term);
         }
         largeCommandWriter.reset();
@@ -280,12 +288,16 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
                 // Another thread took the head of the queue to reject it. This proposal has no
                 // chunks in the log yet.
                 group.complete(
-                        proposal, new ProposalOutcome.Rejected(Reason.UNAVAILABLE, "the raft group is stopping"));
+                        proposal,
+                        new ProposalOutcome.Rejected(
+                                Reason.UNAVAILABLE, "the raft group is stopping"));
                 continue;
             }
             if (!proposal.isAllowedInTerm(term)) {
                 group.complete(
-                        proposal, new ProposalOutcome.Rejected(Reason.NOT_LEADER, "the leader's term has changed"));
+                        proposal,
+                        new ProposalOutcome.Rejected(
+                                Reason.NOT_LEADER, "the leader's term has changed"));
                 continue;
             }
             ByteBuffer entry = proposal.toEntry(timeMs);
@@ -301,8 +313,10 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
     }
 
     private boolean appendChunk(Proposal proposal, int term) {
-        LargePayload payload = Check.present(proposal.payload(), "the proposal has no large payload");
-        ByteBuffer entry = largeCommandWriter.nextChunk(payload, group.time.nextTimestamp(group.soleVoter));
+        LargePayload payload =
+                Check.present(proposal.payload(), "the proposal has no large payload");
+        ByteBuffer entry =
+                largeCommandWriter.nextChunk(payload, group.time.nextTimestamp(group.soleVoter));
         try {
             memoryPool.sizeNextBatch(1, entry.remaining());
             largeCommandWriter.onAppended(client.prepareAppend(term, List.of(entry)));
@@ -311,7 +325,8 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
             largeCommandWriter.reset();
             if (group.proposals.remove(proposal)) {
                 group.complete(
-                        proposal, new ProposalOutcome.Rejected(Reason.NOT_LEADER, "leadership was lost"));
+                        proposal,
+                        new ProposalOutcome.Rejected(Reason.NOT_LEADER, "leadership was lost"));
             }
             return false;
         } finally {
@@ -337,7 +352,8 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
             return;
         } catch (RuntimeException e) {
             for (Proposal proposal : accepted) {
-                group.complete(proposal, new ProposalOutcome.Unknown("the raft engine failed: " + e));
+                group.complete(
+                        proposal, new ProposalOutcome.Unknown("the raft engine failed: " + e));
             }
             throw e;
         } finally {
@@ -372,7 +388,8 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
             idle = queue.hasMoreWork() ? 0 : idle + 1;
         } while (queue.hasMoreWork() || queue.timeoutMs() <= 0 && idle < MAX_IDLE_POLLS);
         if (group.log.committedEnd() > committed
-                && group.log.positionAfter(committed) <= group.rules.visiblePosition(group.journal)) {
+                && group.log.positionAfter(committed)
+                        <= group.rules.visiblePosition(group.journal)) {
             // The sync thread signals entries that are committed but not synced yet.
             applySignal.markPending();
         }
@@ -385,7 +402,8 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
     /// synced too.
     public void onSnapshotWritten(OffsetAndEpoch id, long timeMs) {
         long position = group.log.positionAfter(id.offset() - 1);
-        pendingSnapshots.add(new PendingSnapshot(id, timeMs, group.rules.snapshotSyncPosition(position)));
+        pendingSnapshots.add(
+                new PendingSnapshot(id, timeMs, group.rules.snapshotSyncPosition(position)));
     }
 
     private void finishSnapshots() {

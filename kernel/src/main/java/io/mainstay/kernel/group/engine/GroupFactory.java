@@ -4,12 +4,11 @@ import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.GroupCommit;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.RaftGroupsConfig;
+import io.mainstay.kernel.group.engine.GroupApplier.SnapshotListener;
 import io.mainstay.kernel.group.log.GroupStorage;
 import io.mainstay.kernel.group.payload.PayloadCache;
 import io.mainstay.kernel.group.payload.PayloadRepair;
 import io.mainstay.kernel.group.transport.RaftOutbox;
-
-import io.mainstay.kernel.group.engine.GroupApplier.SnapshotListener;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Platform;
 
@@ -37,7 +36,13 @@ public record GroupFactory(
     /// Creates empty storage, into which the caller replays the journal.
     public GroupStorage newStorage(int id) throws IOException {
         return GroupStorage.open(
-                id, identity.nodeId(), identity.bootstraps(id), platform, journal, payloadCache, wiring);
+                id,
+                identity.nodeId(),
+                identity.bootstraps(id),
+                platform,
+                journal,
+                payloadCache,
+                wiring);
     }
 
     public LocalGroup newGroup(GroupStorage storage) {
@@ -59,7 +64,11 @@ public record GroupFactory(
                 applySignal);
     }
 
-    public GroupApplier newApplier(LocalGroup group, GroupStorage storage, StateMachineSet machines, SnapshotListener listener) {
+    public GroupApplier newApplier(
+            LocalGroup group,
+            GroupStorage storage,
+            StateMachineSet machines,
+            SnapshotListener listener) {
         return new GroupApplier(
                 group,
                 storage.log(),
@@ -82,6 +91,14 @@ public record GroupFactory(
                                         group.status().voters().stream()
                                                 .filter(node -> node != identity.nodeId())
                                                 .toList()));
-        return storage.newEngine(group, identity, initialVoters, platform, outbox, wiring, applySignal, snapshotFetchInFlight);
+        return storage.newEngine(
+                group,
+                identity,
+                initialVoters,
+                platform,
+                outbox,
+                wiring,
+                applySignal,
+                snapshotFetchInFlight);
     }
 }

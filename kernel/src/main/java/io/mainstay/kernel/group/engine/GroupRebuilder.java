@@ -1,10 +1,9 @@
 package io.mainstay.kernel.group.engine;
 
-import io.mainstay.kernel.group.log.GroupStorage;
-
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.engine.GroupApplier.SnapshotListener;
 import io.mainstay.kernel.group.engine.LocalGroup.Fence;
+import io.mainstay.kernel.group.log.GroupStorage;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.Journal.CorruptJournalException;
 import io.mainstay.kernel.journal.RecordType;
@@ -181,7 +180,9 @@ public final class GroupRebuilder {
         if (wait > 0) {
             return wait;
         }
-        if (!applier.isStopped() || group.journal.synced() < writtenUpTo || !rebuildPermit.tryAcquire()) {
+        if (!applier.isStopped()
+                || group.journal.synced() < writtenUpTo
+                || !rebuildPermit.tryAcquire()) {
             return POLL_NANOS;
         }
         state = State.READING;
@@ -203,7 +204,8 @@ public final class GroupRebuilder {
         try {
             GroupStorage storage = factory.newStorage(group.id);
             group.journal.replay(group.id, from, to, stoppable(storage));
-            GroupApplier newApplier = factory.newApplier(group, storage, machines, snapshotListener);
+            GroupApplier newApplier =
+                    factory.newApplier(group, storage, machines, snapshotListener);
             newApplier.restore();
             onDriver.accept(() -> install(storage, newApplier));
         } catch (IOException | RuntimeException | Error e) {
@@ -238,7 +240,8 @@ public final class GroupRebuilder {
                     int epoch,
                     long recordEnd,
                     ByteBuffer payload) {
-                return replay.onCorruptRecord(type, id, baseOffset, lastOffset, epoch, recordEnd, payload);
+                return replay.onCorruptRecord(
+                        type, id, baseOffset, lastOffset, epoch, recordEnd, payload);
             }
         };
     }

@@ -24,7 +24,11 @@ public final class GroupRunner {
     private long dueAt;
     private long idleUntil;
 
-    public GroupRunner(LocalGroup group, GroupEngine engine, GroupApplier applier, RebuilderFactory rebuilderFactory) {
+    public GroupRunner(
+            LocalGroup group,
+            GroupEngine engine,
+            GroupApplier applier,
+            RebuilderFactory rebuilderFactory) {
         this.group = group;
         this.engine = engine;
         this.applier = applier;

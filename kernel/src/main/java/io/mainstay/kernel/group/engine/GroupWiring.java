@@ -8,7 +8,6 @@ import io.mainstay.kernel.group.payload.PayloadCache;
 import io.mainstay.kernel.group.snapshot.SnapshotStore;
 import io.mainstay.kernel.group.transport.HoldRules;
 import io.mainstay.kernel.group.transport.PeerLink;
-
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Clock;
 
@@ -48,7 +47,8 @@ public class GroupWiring {
     }
 
     public PayloadCache newPayloadCache() {
-        return new PayloadCache(PayloadCache.DEFAULT_MAX_BYTES, PayloadCache.DEFAULT_EXTENTS_PER_RUN);
+        return new PayloadCache(
+                PayloadCache.DEFAULT_MAX_BYTES, PayloadCache.DEFAULT_EXTENTS_PER_RUN);
     }
 
     /// The same instance for all groups.

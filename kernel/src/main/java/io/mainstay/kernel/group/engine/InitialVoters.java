@@ -40,7 +40,9 @@ public record InitialVoters(List<Voter> all) {
                         new Voter(
                                 identity.nodeId(),
                                 identity.directoryId(),
-                                identity.joined() ? addressOf(identity.nodeId()) : SOLE_VOTER_ADDRESS)));
+                                identity.joined()
+                                        ? addressOf(identity.nodeId())
+                                        : SOLE_VOTER_ADDRESS)));
     }
 
     public VoterSet toVoterSet() {

@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group.engine;
 
+import io.mainstay.common.Check;
 import io.mainstay.kernel.group.DiskQuorum;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.FollowerAcks;
@@ -12,6 +13,7 @@ import io.mainstay.kernel.group.NewerFormatException;
 import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.kernel.group.ProposalOutcome.Reason;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.ReplicaProgress;
@@ -23,9 +25,6 @@ import io.mainstay.kernel.group.proposal.ProposalAdmission;
 import io.mainstay.kernel.group.proposal.ProposalForwarder;
 import io.mainstay.kernel.group.transport.HoldRules;
 import io.mainstay.kernel.group.transport.RaftOutbox;
-
-import io.mainstay.common.Check;
-import io.mainstay.kernel.group.ProposalOutcome.Reason;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Clock;
 
@@ -290,7 +289,8 @@ public final class LocalGroup implements RaftGroup {
         long deadline = clock.nanoTime() + ReadIndex.TIMEOUT_NANOS;
         readRequests.add(new ReadIndex.Read(deadline, ready, failed));
         if (closed) {
-            rejectQueuedReads(new ProposalOutcome.Rejected(Reason.UNAVAILABLE, "the node is stopping"));
+            rejectQueuedReads(
+                    new ProposalOutcome.Rejected(Reason.UNAVAILABLE, "the node is stopping"));
         }
         wakeDriver();
     }
@@ -359,7 +359,11 @@ public final class LocalGroup implements RaftGroup {
     void notifyLeadershipGained(int gainedTerm) {
         if (gainedTerm == leaderTerm) {
             notifiedTerm = gainedTerm;
-            listeners.forEach(listener -> runCallback("leadership listener", () -> listener.onLeadershipGained(gainedTerm)));
+            listeners.forEach(
+                    listener ->
+                            runCallback(
+                                    "leadership listener",
+                                    () -> listener.onLeadershipGained(gainedTerm)));
         }
     }
 
@@ -367,7 +371,11 @@ public final class LocalGroup implements RaftGroup {
     void notifyLeadershipLost(int ledTerm) {
         if (ledTerm >= 0 && ledTerm == notifiedTerm) {
             notifiedTerm = -1;
-            listeners.forEach(listener -> runCallback("leadership listener", () -> listener.onLeadershipLost(ledTerm)));
+            listeners.forEach(
+                    listener ->
+                            runCallback(
+                                    "leadership listener",
+                                    () -> listener.onLeadershipLost(ledTerm)));
         }
     }
 
@@ -377,7 +385,11 @@ public final class LocalGroup implements RaftGroup {
         try {
             callback.run();
         } catch (RuntimeException e) {
-            LOG.error("Raft group {}: a service's {} failed; the group keeps running", name, description, e);
+            LOG.error(
+                    "Raft group {}: a service's {} failed; the group keeps running",
+                    name,
+                    description,
+                    e);
         }
     }
 
@@ -571,7 +583,8 @@ public final class LocalGroup implements RaftGroup {
         failProposals("the node is stopping");
         forwarder.failAll("the node is stopping", true);
         failApplyTasks("the node is stopping");
-        ProposalOutcome stopped = new ProposalOutcome.Rejected(Reason.UNAVAILABLE, "the node is stopping");
+        ProposalOutcome stopped =
+                new ProposalOutcome.Rejected(Reason.UNAVAILABLE, "the node is stopping");
         ReadIndex index = reads;
         if (index != null) {
             index.failAll(stopped);

@@ -88,7 +88,9 @@ public final class QuorumMembership {
                 switch (response) {
                     case AddRaftVoterResponseData added -> added.errorCode();
                     case RemoveRaftVoterResponseData removed -> removed.errorCode();
-                    default -> throw new IllegalStateException("unexpected response to a voter change: " + response);
+                    default ->
+                            throw new IllegalStateException(
+                                    "unexpected response to a voter change: " + response);
                 };
         return code == Errors.NONE.code() ? "" : Errors.forCode(code).name();
     }
@@ -108,7 +110,9 @@ public final class QuorumMembership {
             channel.setSuccessor(successor);
             client.resign(term);
         } else {
-            transfer = new LeadershipTransfer(successor, term, group.clock.nanoTime() + CATCH_UP_NANOS);
+            transfer =
+                    new LeadershipTransfer(
+                            successor, term, group.clock.nanoTime() + CATCH_UP_NANOS);
         }
         return true;
     }
@@ -124,10 +128,12 @@ public final class QuorumMembership {
             transfer = null;
             return false;
         }
-        if (!current.resigned && channel.fetchOffsetOf(current.successor) >= group.log.endOffset().offset()) {
+        if (!current.resigned
+                && channel.fetchOffsetOf(current.successor) >= group.log.endOffset().offset()) {
             channel.setSuccessor(current.successor);
             client.resign(current.term);
-            transfer = new LeadershipTransfer(current.successor, current.term, current.deadline, true);
+            transfer =
+                    new LeadershipTransfer(current.successor, current.term, current.deadline, true);
         }
         return true;
     }

@@ -7,7 +7,6 @@ import io.mainstay.kernel.group.proposal.CommitLinger;
 import io.mainstay.kernel.group.snapshot.BackupFilePin;
 import io.mainstay.kernel.group.transport.IoPoller;
 import io.mainstay.kernel.group.transport.RaftOutbox;
-
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.Journal.JournalFailedException;
 import io.mainstay.platform.Platform;
@@ -165,9 +164,11 @@ public final class RaftScheduler {
             poller.runDriver(driving);
         }
         platform.threads().start("mainstay-sync", () -> runLoop(syncSignal, this::syncIteration));
-        platform.threads().start("mainstay-apply", () -> runLoop(applySignal, this::applyIteration));
+        platform.threads()
+                .start("mainstay-apply", () -> runLoop(applySignal, this::applyIteration));
         journal.enableAsyncPreallocation(preallocateSignal::wake);
-        platform.threads().start("mainstay-spares", () -> runLoop(preallocateSignal, this::prepareJournal));
+        platform.threads()
+                .start("mainstay-spares", () -> runLoop(preallocateSignal, this::prepareJournal));
     }
 
     private long prepareJournal() {
@@ -187,7 +188,10 @@ public final class RaftScheduler {
             // Each iteration handles its expected failures. After any other, no caller may be left
             // waiting.
             String name = Thread.currentThread().getName();
-            LOG.error("Thread {} died and all raft groups are out of service; restart the node", name, e);
+            LOG.error(
+                    "Thread {} died and all raft groups are out of service; restart the node",
+                    name,
+                    e);
             hosted.forEach(runner -> runner.group().fencePermanently("thread " + name, e));
             commitLinger.close();
         } finally {
@@ -217,11 +221,14 @@ public final class RaftScheduler {
             long wait = driveAndSync();
             if (wait <= 0) {
                 driverSignal.wake();
-            } else if (!scheduleInlineCommit() || nextTickAt - driverDueAt < -TICK_TOLERANCE_NANOS) {
+            } else if (!scheduleInlineCommit()
+                    || nextTickAt - driverDueAt < -TICK_TOLERANCE_NANOS) {
                 driverSignal.wakeThread();
             }
         } catch (RuntimeException | Error e) {
-            LOG.error("A driver iteration failed and all raft groups are out of service; restart the node", e);
+            LOG.error(
+                    "A driver iteration failed and all raft groups are out of service; restart the node",
+                    e);
             hosted.forEach(runner -> runner.group().fencePermanently("a driver iteration", e));
         }
     }
@@ -307,9 +314,11 @@ public final class RaftScheduler {
         if (unreachable) {
             activateAll();
         }
-        groupsWaitForSync = relocator.isWaitingForSync() || anyTicked(GroupEngine::isWaitingForSync);
+        groupsWaitForSync =
+                relocator.isWaitingForSync() || anyTicked(GroupEngine::isWaitingForSync);
         driverWaitsForSync = groupsWaitForSync || outbox.hasHeldFrames();
-        long untilSync = syncPolicy.nanosUntilSync(driverWaitsForSync || anyTicked(GroupEngine::needsSync));
+        long untilSync =
+                syncPolicy.nanosUntilSync(driverWaitsForSync || anyTicked(GroupEngine::needsSync));
         if (untilSync <= 0) {
             syncSignal.markPending();
         } else {
@@ -375,7 +384,9 @@ public final class RaftScheduler {
                 }
             }
         } catch (IOException | RuntimeException | Error e) {
-            LOG.error("Journal sync failed; all raft groups reject writes until the node is restarted", e);
+            LOG.error(
+                    "Journal sync failed; all raft groups reject writes until the node is restarted",
+                    e);
             hosted.forEach(runner -> runner.group().fencePermanently("a journal sync", e));
         }
         return IDLE_NANOS;
@@ -420,7 +431,8 @@ public final class RaftScheduler {
         for (GroupRunner runner : hosted) {
             more |= applyRound(runner);
             // At most one snapshot per iteration; the next group follows in the next one.
-            snapshotTaken = snapshotTaken || !filePin.isPinned() && runner.applier().snapshotIfDue();
+            snapshotTaken =
+                    snapshotTaken || !filePin.isPinned() && runner.applier().snapshotIfDue();
         }
         more |= !filePin.isPinned() && relocator.startIfDue(hosted);
         return more || snapshotTaken ? 0 : IDLE_NANOS;
@@ -437,7 +449,8 @@ public final class RaftScheduler {
 
     /// Stops the threads in order.
     public void stop() {
-        for (WorkSignal signal : List.of(driverSignal, syncSignal, applySignal, preallocateSignal)) {
+        for (WorkSignal signal :
+                List.of(driverSignal, syncSignal, applySignal, preallocateSignal)) {
             if (!signal.stop()) {
                 LOG.warn("A raft thread did not stop within 10 s");
             }

@@ -1,11 +1,10 @@
 package io.mainstay.kernel.group.engine;
 
 import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.kernel.group.ProposalOutcome.Reason;
 import io.mainstay.kernel.group.transport.HoldRules;
 import io.mainstay.kernel.group.transport.RaftFrame;
 import io.mainstay.kernel.group.transport.RaftOutbox;
-
-import io.mainstay.kernel.group.ProposalOutcome.Reason;
 
 import org.apache.kafka.raft.KafkaRaftClient;
 import org.jspecify.annotations.Nullable;
@@ -82,11 +81,16 @@ public final class ReadIndex {
     /// Advances the pending reads; returns the nanoseconds until the next call is due. This and all
     /// following methods are confined to the driver thread.
     long tick() {
-        if (group.readRequests.isEmpty() && waiting.isEmpty() && round == null && followerReads.isEmpty()) {
+        if (group.readRequests.isEmpty()
+                && waiting.isEmpty()
+                && round == null
+                && followerReads.isEmpty()) {
             // The common case for most groups.
             return Long.MAX_VALUE;
         }
-        for (Read read = group.readRequests.poll(); read != null; read = group.readRequests.poll()) {
+        for (Read read = group.readRequests.poll();
+                read != null;
+                read = group.readRequests.poll()) {
             waiting.add(read);
         }
         int term = leaderTerm();
@@ -139,7 +143,8 @@ public final class ReadIndex {
                 // for a sync.
                 outbox.sendRequest(
                         voter,
-                        RaftFrame.leaderCheckRequest(group.id, pending.id, incarnation, pending.term),
+                        RaftFrame.leaderCheckRequest(
+                                group.id, pending.id, incarnation, pending.term),
                         0,
                         () -> {});
             }
@@ -158,13 +163,16 @@ public final class ReadIndex {
             return;
         }
         Set<Integer> current = voters.get();
-        long count = confirmed.confirmedBy.stream().filter(current::contains).count(); if (count >= rules.requiredConfirmations(current.size())) {
+        long count = confirmed.confirmedBy.stream().filter(current::contains).count();
+        if (count >= rules.requiredConfirmations(current.size())) {
             round = null;
             for (Read read : confirmed.reads) {
                 group.whenApplied(
                         confirmed.index - 1,
                         read.ready,
-                        reason -> read.failed.accept(new ProposalOutcome.Rejected(Reason.UNAVAILABLE, reason)));
+                        reason ->
+                                read.failed.accept(
+                                        new ProposalOutcome.Rejected(Reason.UNAVAILABLE, reason)));
             }
             startRound(confirmed.term);
         }
@@ -194,7 +202,9 @@ public final class ReadIndex {
 
     /// Fails all pending reads, because this replica cannot serve them.
     void failAll(ProposalOutcome outcome) {
-        for (Read read = group.readRequests.poll(); read != null; read = group.readRequests.poll()) {
+        for (Read read = group.readRequests.poll();
+                read != null;
+                read = group.readRequests.poll()) {
             waiting.add(read);
         }
         List<Read> all = new ArrayList<>(waiting);
@@ -208,14 +218,16 @@ public final class ReadIndex {
     }
 
     private void failEach(List<Read> reads, ProposalOutcome outcome) {
-        reads.forEach(read -> group.runCallback("read callback", () -> read.failed.accept(outcome)));
+        reads.forEach(
+                read -> group.runCallback("read callback", () -> read.failed.accept(outcome)));
     }
 
     /// Confirms another node's leadership if this replica follows it in exactly that term. A
     /// replica that confirms has not sent a vote for a later term.
     public void onLeaderCheckRequest(int node, RaftFrame request) {
         var leader = client.leaderAndEpoch();
-        boolean follows = leader.epoch() == request.body().getInt() && leader.isLeader(node); outbox.sendResponse(node, request.leaderCheckResponse(follows), 0);
+        boolean follows = leader.epoch() == request.body().getInt() && leader.isLeader(node);
+        outbox.sendResponse(node, request.leaderCheckResponse(follows), 0);
     }
 
     public void onLeaderCheckResponse(int node, RaftFrame response) {

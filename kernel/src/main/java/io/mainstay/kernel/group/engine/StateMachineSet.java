@@ -1,13 +1,12 @@
 package io.mainstay.kernel.group.engine;
 
+import io.mainstay.common.Check;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.NewerFormatException;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.log.LogEntryCodec;
-
-import io.mainstay.common.Check;
 import io.mainstay.kernel.group.StateMachine.FrozenState;
+import io.mainstay.kernel.group.log.LogEntryCodec;
 
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +47,10 @@ public final class StateMachineSet {
         this.ignoreOthers = ignoreOthers;
         for (StateMachine<?, ?> machine : machines) {
             var before = byNumber.put(machine.id().number(), machine);
-            Check.that(before == null, "state machine %s is registered twice in one raft group", machine.id());
+            Check.that(
+                    before == null,
+                    "state machine %s is registered twice in one raft group",
+                    machine.id());
         }
         initialState = serialize(this::snapshot);
     }
@@ -83,7 +85,11 @@ public final class StateMachineSet {
             entry.position(entry.position() + length);
             StateMachine<?, ?> machine = byNumber.get(number);
             if (machine == null) {
-                Check.that(ignoreOthers, "the entry at offset %d has a command for unknown state machine %d", offset, number);
+                Check.that(
+                        ignoreOthers,
+                        "the entry at offset %d has a command for unknown state machine %d",
+                        offset,
+                        number);
                 continue;
             }
             long commandAddress = address + entry.position() - length - start;
@@ -104,7 +110,10 @@ public final class StateMachineSet {
     /// Returns the state machine that a command at that offset addresses.
     public StateMachine<?, ?> machine(int number, long offset) {
         return Check.present(
-                byNumber.get(number), "the entry at offset %d has a command for unknown state machine %d", offset, number);
+                byNumber.get(number),
+                "the entry at offset %d has a command for unknown state machine %d",
+                offset,
+                number);
     }
 
     /// Whether all commands of an entry are [cheap][StateMachine#isCheapToApply].
@@ -218,11 +227,16 @@ public final class StateMachineSet {
     /// Returns the state machines that all nodes support; the others have no state yet.
     private List<StateMachine<?, ?>> enabledMachines() {
         int supported = level.getAsInt();
-        return byNumber.values().stream().filter(machine -> machine.id().since() <= supported).toList();
+        return byNumber.values().stream()
+                .filter(machine -> machine.id().since() <= supported)
+                .toList();
     }
 
     private static void writeSection(
-            StateMachine<?, ?> machine, int version, FrozenState state, StateMachine.SnapshotSink sink) {
+            StateMachine<?, ?> machine,
+            int version,
+            FrozenState state,
+            StateMachine.SnapshotSink sink) {
         int number = machine.id().number();
         // An array, so that the lambdas can update it.
         long[] length = {0};
@@ -238,7 +252,10 @@ public final class StateMachineSet {
                     length[0] -= bytes.remaining();
                     sink.write(bytes);
                 });
-        Check.that(length[0] == 0, "state machine %d wrote two different snapshots of the same state", number);
+        Check.that(
+                length[0] == 0,
+                "state machine %d wrote two different snapshots of the same state",
+                number);
     }
 
     /// Captures the current state of all state machines, or returns `null` if none supports
@@ -262,7 +279,8 @@ public final class StateMachineSet {
         return sink -> {
             for (int i = 0; i < enabled.size(); i++) {
                 StateMachine<?, ?> machine = enabled.get(i);
-                writeSection(machine, versions.get(i), Objects.requireNonNull(all.get(machine)), sink);
+                writeSection(
+                        machine, versions.get(i), Objects.requireNonNull(all.get(machine)), sink);
             }
         };
     }

@@ -180,7 +180,8 @@ final class BatchTable {
             baseOffsets[at] = batch.baseOffset;
             lastOffsets[at] = batch.lastOffset;
             recordEnds[at] = batch.recordEnd;
-            attributes[at] = (long) batch.epoch << 32 | (batch.control ? 1L << 31 : 0) | batch.bytes;
+            attributes[at] =
+                    (long) batch.epoch << 32 | (batch.control ? 1L << 31 : 0) | batch.bytes;
             BatchRef[] cachedBatches = inMemory;
             if (cachedBatches != null && batch.isInMemory()) {
                 cachedBatches[at] = batch;

@@ -22,7 +22,6 @@ import io.mainstay.kernel.group.transport.HoldRules;
 import io.mainstay.kernel.group.transport.PeerChannel;
 import io.mainstay.kernel.group.transport.RaftFrameDispatcher;
 import io.mainstay.kernel.group.transport.RaftOutbox;
-
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.RecordType;
 import io.mainstay.platform.Platform;
@@ -42,7 +41,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// The persistent parts of a raft group: snapshots, log, payloads and election state. They are
 /// opened before the engine starts.
 public record GroupStorage(
-        int id, SnapshotStore snapshots, JournalRaftLog log, JournalPayloadStore payloads, JournalStateStore store) {
+        int id,
+        SnapshotStore snapshots,
+        JournalRaftLog log,
+        JournalPayloadStore payloads,
+        JournalStateStore store) {
 
     /// @param bootstrappedHere whether this node bootstrapped the group, in which case a snapshot
     ///     always exists
@@ -111,7 +114,8 @@ public record GroupStorage(
                 case BATCH -> {
                     boolean tolerable =
                             lastOffset < snapshots.latest().map(OffsetAndEpoch::offset).orElse(0L)
-                                    && BatchLayoutCheck.isIntact(payload, baseOffset, lastOffset, epoch);
+                                    && BatchLayoutCheck.isIntact(
+                                            payload, baseOffset, lastOffset, epoch);
                     if (tolerable) {
                         onRecord(type, group, baseOffset, lastOffset, epoch, recordEnd, payload);
                         payloads.onCorruptBatch(recordEnd);
@@ -193,7 +197,15 @@ public record GroupStorage(
                         platform.clock(), wiring.timeouts().fetchMs(), () -> wiring.timeoutFactor);
         BatchMemoryPool memoryPool = new BatchMemoryPool();
         PeerChannel channel =
-                new PeerChannel(group, store, outbox, rules, initialVoters, incarnation, snapshotFetcher, time);
+                new PeerChannel(
+                        group,
+                        store,
+                        outbox,
+                        rules,
+                        initialVoters,
+                        incarnation,
+                        snapshotFetcher,
+                        time);
         KafkaRaftClient<ByteBuffer> client =
                 EngineAccess.newClient(
                         identity.nodeId(),
@@ -248,7 +260,8 @@ public record GroupStorage(
                                 reads,
                                 group.forwarder,
                                 new ForwardedProposalHandler(group, outbox),
-                                new QuorumMembership(group, client, channel, identity.clusterId(), time),
+                                new QuorumMembership(
+                                        group, client, channel, identity.clusterId(), time),
                                 expirations),
                         store,
                         snapshots,

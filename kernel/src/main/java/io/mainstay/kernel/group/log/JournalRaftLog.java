@@ -1,8 +1,7 @@
 package io.mainstay.kernel.group.log;
 
-import io.mainstay.kernel.group.snapshot.SnapshotStore;
-
 import io.mainstay.common.Check;
+import io.mainstay.kernel.group.snapshot.SnapshotStore;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.RecordType;
 

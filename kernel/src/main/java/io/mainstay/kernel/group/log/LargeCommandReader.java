@@ -1,10 +1,9 @@
 package io.mainstay.kernel.group.log;
 
+import io.mainstay.common.Check;
 import io.mainstay.kernel.group.LargeCommands;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.engine.StateMachineSet;
-
-import io.mainstay.common.Check;
 import io.mainstay.kernel.journal.Journal;
 
 import org.apache.kafka.common.record.internal.Record;
@@ -36,7 +35,8 @@ public final class LargeCommandReader {
     private long payloadAddress;
     private int payloadBytes;
 
-    public LargeCommandReader(JournalRaftLog log, Journal journal, StateMachineSet machines, LargeCommands layout) {
+    public LargeCommandReader(
+            JournalRaftLog log, Journal journal, StateMachineSet machines, LargeCommands layout) {
         this.log = log;
         this.journal = journal;
         this.machines = machines;
@@ -120,7 +120,8 @@ public final class LargeCommandReader {
     /// Whether the state machine reports the current payload when it is queried for one address.
     private boolean reportsPayload(StateMachine<?, ?> machine, long from) {
         boolean[] reported = {false};
-        machine.forEachPayload(from, from + 1, (address, bytes) -> reported[0] |= address == payloadAddress);
+        machine.forEachPayload(
+                from, from + 1, (address, bytes) -> reported[0] |= address == payloadAddress);
         return reported[0];
     }
 

@@ -59,7 +59,8 @@ public final class LargeCommandWriter {
     }
 
     public ByteBuffer nextChunk(LargePayload payload, long timeMs) {
-        return LogEntryCodec.encodeChunk(timeMs, payload.isStored(), position, payload.slice(position, chunkBytes));
+        return LogEntryCodec.encodeChunk(
+                timeMs, payload.isStored(), position, payload.slice(position, chunkBytes));
     }
 
     public void onAppended(long offset) {

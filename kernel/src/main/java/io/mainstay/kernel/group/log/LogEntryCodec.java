@@ -44,7 +44,8 @@ public final class LogEntryCodec {
     private LogEntryCodec() {}
 
     /// Encodes an entry with one chunk of a large command's payload.
-    public static ByteBuffer encodeChunk(long timeMs, boolean isStored, int position, ByteBuffer bytes) {
+    public static ByteBuffer encodeChunk(
+            long timeMs, boolean isStored, int position, ByteBuffer bytes) {
         ByteBuffer entry = ByteBuffer.allocate(HEADER_BYTES + bytes.remaining());
         writeHeader(entry, timeMs, position, 0, 0);
         markLarge(entry, isStored ? STORED_PAYLOAD : 0);
@@ -81,7 +82,8 @@ public final class LogEntryCodec {
     }
 
     /// Writes the header at the start of `entry`.
-    public static void writeHeader(ByteBuffer entry, long timeMs, int count, int origin, long number) {
+    public static void writeHeader(
+            ByteBuffer entry, long timeMs, int count, int origin, long number) {
         entry.putLong(0, (long) LEVEL << (TIME_BITS + Byte.SIZE) | timeMs)
                 .putInt(COUNT, count)
                 .putInt(ORIGIN, origin)

@@ -55,6 +55,7 @@ public final class ReplayDispatcher implements Journal.ReplayHandler {
             unhostedGroups.add(group);
             return true;
         }
-        return replay.onCorruptRecord(type, group, baseOffset, lastOffset, epoch, recordEnd, payload);
+        return replay.onCorruptRecord(
+                type, group, baseOffset, lastOffset, epoch, recordEnd, payload);
     }
 }

@@ -2,7 +2,6 @@ package io.mainstay.kernel.group.payload;
 
 import io.mainstay.kernel.group.LargeCommands;
 import io.mainstay.kernel.group.PayloadStore;
-
 import io.mainstay.kernel.journal.UncheckedRange;
 
 import org.jspecify.annotations.Nullable;
@@ -14,7 +13,8 @@ import java.util.function.Supplier;
 
 /// The [PayloadStore] that domains use. Joins the chunks of large payloads, and delegates to the
 /// group's current store, which each rebuild replaces.
-public record ChunkJoiningPayloadStore(Supplier<PayloadStore> delegate, LargeCommands layout) implements PayloadStore {
+public record ChunkJoiningPayloadStore(Supplier<PayloadStore> delegate, LargeCommands layout)
+        implements PayloadStore {
 
     @Override
     public @Nullable ByteBuffer cached(long address, int bytes) {

@@ -2,7 +2,6 @@ package io.mainstay.kernel.group.payload;
 
 import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.kernel.group.log.BatchRef;
-
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.RecordType;
 import io.mainstay.kernel.journal.UncheckedRange;
@@ -104,7 +103,8 @@ public final class JournalPayloadStore implements PayloadStore {
     private final ThreadLocal<@Nullable LoadedRecord> lastLoaded = new ThreadLocal<>();
 
     /// @param local whether the record was read from this replica's disk
-    private record LoadedRecord(long start, long end, PayloadRecord.Content content, boolean local) {
+    private record LoadedRecord(
+            long start, long end, PayloadRecord.Content content, boolean local) {
         boolean covers(long address) {
             return address >= start && address < end;
         }
@@ -131,7 +131,8 @@ public final class JournalPayloadStore implements PayloadStore {
                 }
             }
             case BODIES -> {
-                PayloadBlock block = PayloadBlock.replayed(baseOffset, lastOffset, recordEnd, content);
+                PayloadBlock block =
+                        PayloadBlock.replayed(baseOffset, lastOffset, recordEnd, content);
                 replay.onBlock(block);
                 livenessOffset = Math.max(livenessOffset, block.livenessOffset());
             }
@@ -157,7 +158,8 @@ public final class JournalPayloadStore implements PayloadStore {
         if (!corruptBatches.isEmpty()) {
             for (PayloadSpan span : byStart.values()) {
                 switch (span) {
-                    case PackedExtents run -> run.forEach(journalRecord -> addIfCorrupt(journalRecord, ranges));
+                    case PackedExtents run ->
+                            run.forEach(journalRecord -> addIfCorrupt(journalRecord, ranges));
                     case PayloadRecord journalRecord -> addIfCorrupt(journalRecord, ranges);
                 }
             }
@@ -317,7 +319,10 @@ public final class JournalPayloadStore implements PayloadStore {
     }
 
     private void updateOldestPosition() {
-        oldest = byRecordEnd.isEmpty() ? NO_POSITION : byRecordEnd.firstEntry().getValue().position();
+        oldest =
+                byRecordEnd.isEmpty()
+                        ? NO_POSITION
+                        : byRecordEnd.firstEntry().getValue().position();
     }
 
     /// Adds an applied batch that holds payloads. Apply thread only.
@@ -350,7 +355,10 @@ public final class JournalPayloadStore implements PayloadStore {
         bytesSinceEviction = 0;
         batchesSinceEviction = 0;
         boolean nothingToEvict = unpacked.isEmpty() || unpacked.getFirst().end() > address;
-        evictionThreshold = nothingToEvict ? Math.min(2 * evictionThreshold, MAX_EVICTION_BATCHES) : EVICTION_BATCHES;
+        evictionThreshold =
+                nothingToEvict
+                        ? Math.min(2 * evictionThreshold, MAX_EVICTION_BATCHES)
+                        : EVICTION_BATCHES;
         for (PayloadExtent extent : unpacked) {
             if (extent.end() > address) {
                 break;
@@ -498,7 +506,9 @@ public final class JournalPayloadStore implements PayloadStore {
             if (first != null) {
                 byRecordEnd.remove(first.firstRecordEnd());
             }
-            var replaced = byStart.subMap(block.start(), false, block.end(), false); replaced.values().forEach(other -> byRecordEnd.remove(other.firstRecordEnd())); replaced.clear();
+            var replaced = byStart.subMap(block.start(), false, block.end(), false);
+            replaced.values().forEach(other -> byRecordEnd.remove(other.firstRecordEnd()));
+            replaced.clear();
             byRecordEnd.put(block.recordEnd(), block);
             livenessOffset = Math.max(livenessOffset, block.livenessOffset());
         }
@@ -592,7 +602,8 @@ public final class JournalPayloadStore implements PayloadStore {
                         throw cause;
                     }
                     PayloadRecord.Content found = readFromPeers(corrupt.getValue(), cause);
-                    lastLoaded.set(new LoadedRecord(corrupt.getKey(), corrupt.getValue(), found, false));
+                    lastLoaded.set(
+                            new LoadedRecord(corrupt.getKey(), corrupt.getValue(), found, false));
                     return found.slice(address, bytes);
                 }
                 throw new PayloadReleasedException(what + ": it was released");
@@ -614,7 +625,9 @@ public final class JournalPayloadStore implements PayloadStore {
             }
             try {
                 ByteBuffer found = content.slice(address, bytes);
-                lastLoaded.set(new LoadedRecord(journalRecord.start(), journalRecord.end(), content, local));
+                lastLoaded.set(
+                        new LoadedRecord(
+                                journalRecord.start(), journalRecord.end(), content, local));
                 return found;
             } catch (IOException e) {
                 // Retry if the record was relocated meanwhile.

@@ -1,11 +1,10 @@
 package io.mainstay.kernel.group.payload;
 
+import io.mainstay.common.Check;
 import io.mainstay.kernel.group.LargeCommands;
 import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.engine.StateMachineSet;
-
-import io.mainstay.common.Check;
 
 import java.util.Arrays;
 
@@ -24,7 +23,8 @@ public record LivePayloads(long from, long[] packed) {
 
     /// Collects the live payloads from the state machines. Each chunk of a large payload counts as
     /// a separate payload.
-    public static LivePayloads of(long from, long to, StateMachineSet machines, LargeCommands layout) {
+    public static LivePayloads of(
+            long from, long to, StateMachineSet machines, LargeCommands layout) {
         Collector collector = new Collector(from, to);
         machines.forEachPayload(
                 from,

@@ -165,8 +165,7 @@ final class PackedExtents implements PayloadSpan {
 
         /// Whether the next batch must start a new run.
         boolean isFull() {
-            return count >= maxExtents
-                    || bytes >= (count < MIN_EXTENTS ? MAX_BYTES : TARGET_BYTES);
+            return count >= maxExtents || bytes >= (count < MIN_EXTENTS ? MAX_BYTES : TARGET_BYTES);
         }
 
         boolean isEmpty() {

@@ -93,7 +93,9 @@ public record PayloadBlock(long start, long end, long recordEnd, int dataBytes, 
         long from = first + address - addressOf(data, low);
         if (from < first || from + bytes > limit) {
             throw new PayloadReleasedException(
-                    "no payload at address " + address + ": it was released when its neighbors were relocated");
+                    "no payload at address "
+                            + address
+                            + ": it was released when its neighbors were relocated");
         }
         return data.slice(payloads + (int) from, bytes);
     }

@@ -1,7 +1,6 @@
 package io.mainstay.kernel.group.payload;
 
 import io.mainstay.kernel.group.log.BatchRef;
-
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.UncheckedRange;
 
@@ -116,7 +115,8 @@ final class PayloadExtent implements PayloadRecord {
     public Content load(Journal journal) throws IOException {
         IndexedBatch inMemory = batch;
         return inMemory == null
-                ? IndexedBatch.of(start, MemoryRecords.readableRecords(PayloadRecord.read(this, journal)))
+                ? IndexedBatch.of(
+                        start, MemoryRecords.readableRecords(PayloadRecord.read(this, journal)))
                 : inMemory;
     }
 
@@ -138,7 +138,8 @@ final class PayloadExtent implements PayloadRecord {
     /// @param length total bytes of the entries
     /// @param entries two ints per entry: its address relative to `start`, and its position in the
     ///     batch
-    record IndexedBatch(long start, int length, ByteBuffer bytes, int[] entries) implements Content {
+    record IndexedBatch(long start, int length, ByteBuffer bytes, int[] entries)
+            implements Content {
 
         static IndexedBatch of(long start, MemoryRecords records) {
             ByteBuffer batch = records.buffer();

@@ -1,7 +1,6 @@
 package io.mainstay.kernel.group.payload;
 
 import io.mainstay.kernel.group.log.JournalRaftLog;
-
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.UncheckedRange;
 

@@ -1,9 +1,8 @@
 package io.mainstay.kernel.group.payload;
 
+import io.mainstay.common.Check;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.engine.LocalGroup;
-
-import io.mainstay.common.Check;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -131,7 +130,9 @@ public final class PayloadRelocation {
     }
 
     void written(PayloadBlock.Builder block, long recordEnd) {
-        written.add(new PayloadBlock(block.start(), block.end(), recordEnd, block.bytes(), livenessOffset));
+        written.add(
+                new PayloadBlock(
+                        block.start(), block.end(), recordEnd, block.bytes(), livenessOffset));
     }
 
     List<PayloadBlock> written() {

@@ -5,7 +5,6 @@ import io.mainstay.kernel.group.engine.GroupApplier;
 import io.mainstay.kernel.group.engine.GroupRunner;
 import io.mainstay.kernel.group.engine.LocalGroup;
 import io.mainstay.kernel.group.engine.WorkSignal;
-
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.Journal.JournalFailedException;
 import io.mainstay.kernel.journal.Journal.JournalFullException;
@@ -88,7 +87,8 @@ public final class PayloadRelocator {
     private volatile Stage stage = Stage.IDLE;
     private volatile long relocatedBytes;
 
-    public PayloadRelocator(RaftGroupsConfig config, Platform platform, Journal journal, WorkSignal driverSignal) {
+    public PayloadRelocator(
+            RaftGroupsConfig config, Platform platform, Journal journal, WorkSignal driverSignal) {
         this.spanBytes = config.payloadSpanBytes();
         this.platform = platform;
         this.journal = journal;
@@ -125,7 +125,8 @@ public final class PayloadRelocator {
         }
         GroupApplier.RelocationStep step = oldestApplier.planRelocation(runBytes);
         switch (step) {
-            case GroupApplier.RelocationStep.NotNow _ -> nextCheckAt = platform.clock().nanoTime() + CHECK_INTERVAL_NANOS;
+            case GroupApplier.RelocationStep.NotNow _ ->
+                    nextCheckAt = platform.clock().nanoTime() + CHECK_INTERVAL_NANOS;
             case GroupApplier.RelocationStep.Released _ -> {
                 return true;
             }
@@ -172,7 +173,8 @@ public final class PayloadRelocator {
             case WRITTEN -> {
                 if (journal.synced() >= relocation.writtenUpTo()) {
                     stage = Stage.SWITCHING;
-                    relocation.group.whenApplied(-1, () -> relocated(relocation), reason -> finish());
+                    relocation.group.whenApplied(
+                            -1, () -> relocated(relocation), reason -> finish());
                 }
             }
             case IDLE, READING, SWITCHING -> {}

@@ -110,7 +110,9 @@ public final class PayloadRepair {
                 throws ExecutionException, TimeoutException, InterruptedException {
             for (int attempt = 1; ; attempt++) {
                 try {
-                    return link.request(node, SnapshotServer.repairRequest(group, address, to, BLOCK_BYTES))
+                    return link.request(
+                                    node,
+                                    SnapshotServer.repairRequest(group, address, to, BLOCK_BYTES))
                             .toCompletableFuture()
                             .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
                 } catch (ExecutionException e) {

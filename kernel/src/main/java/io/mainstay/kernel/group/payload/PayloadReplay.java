@@ -100,7 +100,8 @@ final class PayloadReplay {
     List<PackedExtents> takeBatches(long offset, long snapshotLength) {
         discardFrom(endOffset < offset ? 0 : offset);
         long shift = snapshotLength - length;
-        List<PackedExtents> placed = runs.stream().map(run -> run.withStart(run.start() + shift)).toList();
+        List<PackedExtents> placed =
+                runs.stream().map(run -> run.withStart(run.start() + shift)).toList();
         runs.clear();
         return placed;
     }

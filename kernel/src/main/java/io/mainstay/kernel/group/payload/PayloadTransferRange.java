@@ -11,7 +11,12 @@ import java.nio.ByteBuffer;
 /// @param livenessOffset the last applied offset when the live payloads were determined
 /// @param releaseOffset an offset whose state needs no released payload, although the state at
 ///     `livenessOffset` may; -1 if the two do not differ
-public record PayloadTransferRange(LivePayloads range, long to, long livenessOffset, long releaseOffset, JournalPayloadStore payloads) {
+public record PayloadTransferRange(
+        LivePayloads range,
+        long to,
+        long livenessOffset,
+        long releaseOffset,
+        JournalPayloadStore payloads) {
 
     /// Reads the payloads into a response to [SnapshotServer#PAYLOADS]. Blocks, so do not call it
     /// on a kernel thread.
@@ -34,7 +39,9 @@ public record PayloadTransferRange(LivePayloads range, long to, long livenessOff
             try {
                 block.add(
                         address,
-                        localOnly ? payloads.readLocal(address, bytes) : payloads.read(address, bytes));
+                        localOnly
+                                ? payloads.readLocal(address, bytes)
+                                : payloads.read(address, bytes));
             } catch (PayloadReleasedException e) {
                 if (releaseOffset < 0) {
                     throw e;
@@ -46,7 +53,8 @@ public record PayloadTransferRange(LivePayloads range, long to, long livenessOff
     }
 
     /// Encodes the response to [SnapshotServer#PAYLOADS] and [SnapshotServer#REPAIR].
-    public static ByteBuffer encodeResponse(long reached, PayloadBlock.Builder block, long blockOffset) {
+    public static ByteBuffer encodeResponse(
+            long reached, PayloadBlock.Builder block, long blockOffset) {
         ByteBuffer encoded = block.isEmpty() ? ByteBuffer.allocate(0) : block.encode(blockOffset);
         return ByteBuffer.allocate(Long.BYTES + encoded.remaining())
                 .putLong(reached)

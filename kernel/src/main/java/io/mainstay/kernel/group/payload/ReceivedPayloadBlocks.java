@@ -24,7 +24,8 @@ final class ReceivedPayloadBlocks {
     }
 
     private void updatePosition() {
-        position = blocks.isEmpty() ? JournalPayloadStore.NO_POSITION : blocks.getFirst().position();
+        position =
+                blocks.isEmpty() ? JournalPayloadStore.NO_POSITION : blocks.getFirst().position();
     }
 
     synchronized List<PayloadBlock> all() {

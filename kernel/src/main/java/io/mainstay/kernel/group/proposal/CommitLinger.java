@@ -2,7 +2,6 @@ package io.mainstay.kernel.group.proposal;
 
 import io.mainstay.kernel.group.GroupCommit;
 import io.mainstay.kernel.group.RaftGroups;
-
 import io.mainstay.platform.Clock;
 
 import java.time.Duration;

@@ -2,11 +2,10 @@ package io.mainstay.kernel.group.proposal;
 
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.kernel.group.ProposalOutcome.Reason;
 import io.mainstay.kernel.group.engine.LocalGroup;
 import io.mainstay.kernel.group.transport.RaftFrame;
 import io.mainstay.kernel.group.transport.RaftOutbox;
-
-import io.mainstay.kernel.group.ProposalOutcome.Reason;
 
 import org.jspecify.annotations.Nullable;
 
@@ -61,10 +60,12 @@ public final class ForwardedProposalHandler {
         }
         int received = chunk.payloadBytes();
         if (!isDuplicate(node, frame, forwarded, sender)) {
-            PayloadUploads.Key key = new PayloadUploads.Key(frame.incarnation(), forwarded.number());
+            PayloadUploads.Key key =
+                    new PayloadUploads.Key(frame.incarnation(), forwarded.number());
             received = uploads.add(key, chunk, group.clock.nanoTime());
             if (received < 0) {
-                ProposalOutcome.Rejected rejected = group.largeCommands().overloaded(chunk.payloadBytes());
+                ProposalOutcome.Rejected rejected =
+                        group.largeCommands().overloaded(chunk.payloadBytes());
                 sender.numbers.add(forwarded.number());
                 sender.rejected.put(forwarded.number(), rejected);
                 reject(node, frame, forwarded, rejected);
@@ -92,7 +93,8 @@ public final class ForwardedProposalHandler {
     }
 
     /// Returns the sender's deduplication state for this term, or `null` if the frame was rejected.
-    private @Nullable SenderState senderState(int node, RaftFrame frame, RaftFrame.ForwardedProposal forwarded) {
+    private @Nullable SenderState senderState(
+            int node, RaftFrame frame, RaftFrame.ForwardedProposal forwarded) {
         int leaderTerm = group.activeLeaderTerm();
         if (leaderTerm < 0 || !group.rules.acceptsTerm(leaderTerm, frame.correlationId())) {
             // The sender will soon learn the later term. A proposal for an earlier term must never
@@ -118,7 +120,8 @@ public final class ForwardedProposalHandler {
     }
 
     /// Whether the proposal was already accepted or rejected. Resends an earlier rejection.
-    private boolean isDuplicate(int node, RaftFrame frame, RaftFrame.ForwardedProposal forwarded, SenderState sender) {
+    private boolean isDuplicate(
+            int node, RaftFrame frame, RaftFrame.ForwardedProposal forwarded, SenderState sender) {
         if (!group.rules.isDuplicate(sender.isDuplicateOrStale(forwarded))) {
             return false;
         }
@@ -159,7 +162,11 @@ public final class ForwardedProposalHandler {
         }
     }
 
-    private void reject(int node, RaftFrame frame, RaftFrame.ForwardedProposal forwarded, ProposalOutcome.Rejected rejected) {
+    private void reject(
+            int node,
+            RaftFrame frame,
+            RaftFrame.ForwardedProposal forwarded,
+            ProposalOutcome.Rejected rejected) {
         ByteBuffer response = frame.rejection(forwarded.number(), rejected);
         outbox.sendResponse(node, response, 0);
     }

@@ -66,7 +66,8 @@ public final class PendingProposals {
                 && byOffset.replace(
                         offset, waiting, new Pending(waiting.proposal, waiting.term, true))) {
             ProposalOutcome accepted = new ProposalOutcome.Accepted(offset);
-            group.runCallback("proposal callback", () -> waiting.proposal.completion().onComplete(accepted));
+            group.runCallback(
+                    "proposal callback", () -> waiting.proposal.completion().onComplete(accepted));
         }
     }
 

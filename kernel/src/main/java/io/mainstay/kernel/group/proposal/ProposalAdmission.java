@@ -4,9 +4,8 @@ import io.mainstay.kernel.group.DiskQuorum;
 import io.mainstay.kernel.group.NewerFormatException;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
-import io.mainstay.kernel.group.engine.LocalGroup;
-
 import io.mainstay.kernel.group.ProposalOutcome.Reason;
+import io.mainstay.kernel.group.engine.LocalGroup;
 
 import org.jspecify.annotations.Nullable;
 

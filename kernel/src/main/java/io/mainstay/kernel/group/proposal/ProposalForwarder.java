@@ -2,11 +2,10 @@ package io.mainstay.kernel.group.proposal;
 
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.kernel.group.ProposalOutcome.Reason;
 import io.mainstay.kernel.group.engine.LocalGroup;
 import io.mainstay.kernel.group.transport.RaftFrame;
 import io.mainstay.kernel.group.transport.RaftOutbox;
-
-import io.mainstay.kernel.group.ProposalOutcome.Reason;
 
 import org.jspecify.annotations.Nullable;
 
@@ -83,7 +82,9 @@ public final class ProposalForwarder {
     private void reject(Proposal proposal, Reason reason, String message) {
         group.runCallback(
                 "proposal callback",
-                () -> proposal.completion().onComplete(new ProposalOutcome.Rejected(reason, message)));
+                () ->
+                        proposal.completion()
+                                .onComplete(new ProposalOutcome.Rejected(reason, message)));
     }
 
     /// Whether a submitted proposal waits to be applied locally. Any thread.
@@ -100,7 +101,8 @@ public final class ProposalForwarder {
         long next = Long.MAX_VALUE;
         int published = publishedTerm;
         for (Submission submission : pending.values()) {
-            if (submission.sentTerm >= 0 && group.rules.isTermOver(submission.sentTerm, published)) {
+            if (submission.sentTerm >= 0
+                    && group.rules.isTermOver(submission.sentTerm, published)) {
                 // The whole term is applied locally and did not contain this proposal.
                 submission.sentTerm = -1;
                 submission.nextAt = now;
@@ -119,7 +121,10 @@ public final class ProposalForwarder {
 
     private void expire(Submission submission) {
         if (submission.lastTerm >= publishedTerm) {
-            complete(submission, new ProposalOutcome.Unknown("the leader of raft group " + group.name + " did not respond in time"));
+            complete(
+                    submission,
+                    new ProposalOutcome.Unknown(
+                            "the leader of raft group " + group.name + " did not respond in time"));
         } else {
             ProposalOutcome.Rejected last = submission.rejection;
             String reason = last == null ? "it has no leader" : last.message();
@@ -163,7 +168,11 @@ public final class ProposalForwarder {
         if (payload != null) {
             frame = RaftFrame.largeProposal(frame, chunk(payload, submission.payloadReceived));
         }
-        outbox.sendRequest(leader, frame, 0, () -> submission.nextAt = group.clock.nanoTime() + SHORT_RETRY_NANOS);
+        outbox.sendRequest(
+                leader,
+                frame,
+                0,
+                () -> submission.nextAt = group.clock.nanoTime() + SHORT_RETRY_NANOS);
     }
 
     private RaftFrame.PayloadChunk chunk(LargePayload payload, int position) {
@@ -298,7 +307,9 @@ public final class ProposalForwarder {
     /// cannot contain proposals sent later.
     public void onSnapshotInstalled() {
         failAll(
-                "raft group " + group.name + " installed a snapshot on this node, so the outcome of the write is unknown",
+                "raft group "
+                        + group.name
+                        + " installed a snapshot on this node, so the outcome of the write is unknown",
                 false);
     }
 
@@ -306,7 +317,8 @@ public final class ProposalForwarder {
     public void failAll(String reason, boolean includeUnsent) {
         List<Submission> failed = new ArrayList<>();
         for (Submission submission : pending.values()) {
-            if ((includeUnsent || submission.lastTerm >= 0) && pending.remove(submission.number) != null) {
+            if ((includeUnsent || submission.lastTerm >= 0)
+                    && pending.remove(submission.number) != null) {
                 failed.add(submission);
             }
         }

@@ -30,7 +30,8 @@ final class AsyncSnapshot {
     private @Nullable Throwable failure;
     private Threads.@Nullable Handle writer;
 
-    AsyncSnapshot(OffsetAndEpoch id, long timeMs, long entryBytes, long logBytes, long payloadsFrom) {
+    AsyncSnapshot(
+            OffsetAndEpoch id, long timeMs, long entryBytes, long logBytes, long payloadsFrom) {
         this.id = id;
         this.timeMs = timeMs;
         this.entryBytes = entryBytes;
@@ -39,7 +40,12 @@ final class AsyncSnapshot {
     }
 
     /// @param onDone runs on the writer thread when it finishes
-    void start(Threads threads, String group, SnapshotStore snapshots, FrozenState state, Runnable onDone) {
+    void start(
+            Threads threads,
+            String group,
+            SnapshotStore snapshots,
+            FrozenState state,
+            Runnable onDone) {
         writer =
                 threads.start(
                         "mainstay-snapshot-" + group,
@@ -63,7 +69,8 @@ final class AsyncSnapshot {
                         state.snapshot(
                                 bytes -> {
                                     if (cancelled) {
-                                        throw new CancellationException("the snapshot was cancelled");
+                                        throw new CancellationException(
+                                                "the snapshot was cancelled");
                                     }
                                     sink.write(bytes);
                                 }));

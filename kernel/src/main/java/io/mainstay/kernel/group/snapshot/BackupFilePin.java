@@ -1,7 +1,6 @@
 package io.mainstay.kernel.group.snapshot;
 
 import io.mainstay.kernel.group.engine.WorkSignal;
-
 import io.mainstay.kernel.journal.Journal;
 
 import java.io.Closeable;

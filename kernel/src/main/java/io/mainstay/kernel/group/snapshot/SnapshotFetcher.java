@@ -1,11 +1,10 @@
 package io.mainstay.kernel.group.snapshot;
 
+import io.mainstay.common.Check;
 import io.mainstay.kernel.group.engine.LocalGroup;
 import io.mainstay.kernel.group.payload.JournalPayloadStore;
 import io.mainstay.kernel.group.payload.PayloadBlock;
 import io.mainstay.kernel.group.transport.BulkLink;
-
-import io.mainstay.common.Check;
 import io.mainstay.kernel.journal.Journal.JournalFullException;
 import io.mainstay.kernel.journal.RecordType;
 import io.mainstay.platform.Disk;
@@ -231,7 +230,8 @@ public final class SnapshotFetcher {
             case PAYLOADS -> requestPayloads(snapshotId);
             case FILES ->
                     sendRequest(
-                            SnapshotServer.requestHeader(SnapshotServer.FILES, group.id, snapshotId, 0),
+                            SnapshotServer.requestHeader(
+                                    SnapshotServer.FILES, group.id, snapshotId, 0),
                             response -> {
                                 files.clear();
                                 files.putAll(SnapshotServer.decodeList(response));
@@ -286,7 +286,8 @@ public final class SnapshotFetcher {
             return;
         }
         Set<String> names = Set.copyOf(files.keySet());
-        runOffDriver(() -> snapshots.onFilesReceived(snapshotId, names), () -> stage = Stage.SYNCING);
+        runOffDriver(
+                () -> snapshots.onFilesReceived(snapshotId, names), () -> stage = Stage.SYNCING);
     }
 
     private interface DiskTask {
@@ -325,7 +326,10 @@ public final class SnapshotFetcher {
     /// Schedules a retry. It lists the files again, because a newer snapshot may have replaced
     /// them.
     private void onFailure(String reason) {
-        LOG.debug("Raft group {}: failed to fetch the payloads or files of a snapshot, retrying: {}", group.name, reason);
+        LOG.debug(
+                "Raft group {}: failed to fetch the payloads or files of a snapshot, retrying: {}",
+                group.name,
+                reason);
         if (stage == Stage.COPYING) {
             stage = Stage.FILES;
         }

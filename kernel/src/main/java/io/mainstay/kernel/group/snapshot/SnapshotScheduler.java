@@ -1,13 +1,12 @@
 package io.mainstay.kernel.group.snapshot;
 
 import io.mainstay.kernel.group.RaftGroupsConfig;
+import io.mainstay.kernel.group.StateMachine.FrozenState;
+import io.mainstay.kernel.group.engine.GroupApplier.SnapshotListener;
 import io.mainstay.kernel.group.engine.LocalGroup;
 import io.mainstay.kernel.group.engine.StateMachineSet;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.payload.JournalPayloadStore;
-
-import io.mainstay.kernel.group.engine.GroupApplier.SnapshotListener;
-import io.mainstay.kernel.group.StateMachine.FrozenState;
 import io.mainstay.platform.Threads;
 
 import org.apache.kafka.server.common.OffsetAndEpoch;
@@ -181,7 +180,8 @@ public final class SnapshotScheduler {
                         // retained.
                         Math.min(machines.payloadsNeededFrom(), entryBytes));
         // The state grew by at most the applied log bytes.
-        boolean small = stateBytes + bytesSinceSnapshot < config.snapshotLogBytes() / SMALL_STATE_DIVISOR;
+        boolean small =
+                stateBytes + bytesSinceSnapshot < config.snapshotLogBytes() / SMALL_STATE_DIVISOR;
         FrozenState state = small ? null : machines.frozenState();
         bytesSinceSnapshot = 0;
         payloadBytesAtSnapshot = machines.livePayloadBytes();
@@ -192,7 +192,8 @@ public final class SnapshotScheduler {
             return true;
         }
         return complete(
-                started, () -> snapshots.writeState(id, lastTimeMs, entryBytes, machines::snapshot));
+                started,
+                () -> snapshots.writeState(id, lastTimeMs, entryBytes, machines::snapshot));
     }
 
     /// Whether the snapshot interval triggers a snapshot. A snapshot shortens the next start and
@@ -291,7 +292,8 @@ public final class SnapshotScheduler {
     private boolean arePinned() {
         if (pinned
                 && (group.clock.nanoTime() - pinnedUntil >= 0
-                        || bytesSinceSnapshot > MAX_PINNED_LOG_FACTOR * config.snapshotLogBytes())) {
+                        || bytesSinceSnapshot
+                                > MAX_PINNED_LOG_FACTOR * config.snapshotLogBytes())) {
             pinned = false;
         }
         return pinned;

@@ -1,12 +1,11 @@
 package io.mainstay.kernel.group.snapshot;
 
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.engine.GroupApplier;
 import io.mainstay.kernel.group.engine.GroupRunner;
 import io.mainstay.kernel.group.payload.PayloadTransferRange;
 import io.mainstay.kernel.group.transport.BulkLink;
-
-import io.mainstay.common.FieldReader;
-import io.mainstay.common.FieldWriter;
 import io.mainstay.platform.Disk;
 import io.mainstay.platform.Threads;
 
@@ -59,7 +58,8 @@ public final class SnapshotServer implements BulkLink.Handler {
         this.threads = threads;
     }
 
-    public static ByteBuffer requestHeader(byte type, int group, OffsetAndEpoch snapshot, int extraBytes) {
+    public static ByteBuffer requestHeader(
+            byte type, int group, OffsetAndEpoch snapshot, int extraBytes) {
         return ByteBuffer.allocate(HEADER_BYTES + extraBytes)
                 .put(type)
                 .putInt(group)
@@ -78,14 +78,16 @@ public final class SnapshotServer implements BulkLink.Handler {
     }
 
     /// Encodes a request for a [#FILE]. The caller flips the buffer, as after [#requestHeader].
-    public static ByteBuffer fileRequest(int group, OffsetAndEpoch snapshot, String name, long from) {
+    public static ByteBuffer fileRequest(
+            int group, OffsetAndEpoch snapshot, String name, long from) {
         ByteBuffer fields = new FieldWriter(100).text(name).number(from).finish();
         return requestHeader(FILE, group, snapshot, fields.remaining()).put(fields);
     }
 
     /// Encodes a request for [#REPAIR].
     public static ByteBuffer repairRequest(int group, long from, long to, int max) {
-        return requestHeader(REPAIR, group, new OffsetAndEpoch(0, 0), 3 * Long.BYTES + Integer.BYTES)
+        return requestHeader(
+                        REPAIR, group, new OffsetAndEpoch(0, 0), 3 * Long.BYTES + Integer.BYTES)
                 .putLong(from)
                 .putLong(to)
                 .putLong(to - from)
@@ -192,7 +194,8 @@ public final class SnapshotServer implements BulkLink.Handler {
         return files;
     }
 
-    private static ByteBuffer readChunk(GroupApplier applier, String name, long from) throws IOException {
+    private static ByteBuffer readChunk(GroupApplier applier, String name, long from)
+            throws IOException {
         ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
         try (Disk.File file = applier.openFile(name)) {
             file.read(chunk, from);
@@ -207,10 +210,12 @@ public final class SnapshotServer implements BulkLink.Handler {
                 .whenApplied(
                         -1,
                         () -> {
-                            PayloadTransferRange range = runner.applier().selectForTransfer(from, to, span);
+                            PayloadTransferRange range =
+                                    runner.applier().selectForTransfer(from, to, span);
                             if (range == null) {
                                 selection.completeExceptionally(
-                                        new IOException("the last applied entries are not synced yet"));
+                                        new IOException(
+                                                "the last applied entries are not synced yet"));
                             } else {
                                 selection.complete(range);
                             }

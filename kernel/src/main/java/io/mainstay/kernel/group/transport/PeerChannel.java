@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group.transport;
 
+import io.mainstay.common.Check;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.engine.EngineAccess;
 import io.mainstay.kernel.group.engine.EngineClock;
@@ -7,8 +8,6 @@ import io.mainstay.kernel.group.engine.InitialVoters;
 import io.mainstay.kernel.group.engine.LocalGroup;
 import io.mainstay.kernel.group.log.JournalStateStore;
 import io.mainstay.kernel.group.snapshot.SnapshotFetcher;
-
-import io.mainstay.common.Check;
 
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -125,7 +124,8 @@ public final class PeerChannel implements NetworkChannel {
             for (var partition : topic.partitions()) {
                 List<EndQuorumEpochRequestData.ReplicaInfo> candidates =
                         new ArrayList<>(partition.preferredCandidates());
-                candidates.sort(Comparator.comparing(candidate -> candidate.candidateId() != successor));
+                candidates.sort(
+                        Comparator.comparing(candidate -> candidate.candidateId() != successor));
                 partition.setPreferredCandidates(candidates);
             }
         }
@@ -156,7 +156,8 @@ public final class PeerChannel implements NetworkChannel {
         if (message instanceof FetchRequestData fetch) {
             delayCommitNotification(fetch);
         }
-        if (message instanceof FetchSnapshotRequestData snapshot && !isReadyForSnapshot(snapshot, id)) {
+        if (message instanceof FetchSnapshotRequestData snapshot
+                && !isReadyForSnapshot(snapshot, id)) {
             snapshot.setMaxBytes(0);
         }
         MessageVersions peerVersions = outbox.versionsOf(id);
@@ -188,7 +189,8 @@ public final class PeerChannel implements NetworkChannel {
                 partition.highWatermark() >= 0
                         && partition.highWatermark() < partition.fetchOffset()
                         && !group.forwarder.hasPending();
-        int delayMs = notifyPolicy.maxDelayMs(partition.fetchOffset(), mayDelay, group.clock.nanoTime());
+        int delayMs =
+                notifyPolicy.maxDelayMs(partition.fetchOffset(), mayDelay, group.clock.nanoTime());
         if (delayMs > 0) {
             // This value makes the leader's engine not respond just to report a new high watermark.
             partition.setHighWatermark(Long.MAX_VALUE);
@@ -249,7 +251,9 @@ public final class PeerChannel implements NetworkChannel {
                 && snapshot.maxBytes() == 0) {
             delayedResponses.add(
                     new DelayedResponse(
-                            group.clock.nanoTime() + EMPTY_FETCH_INTERVAL_NANOS, pending.future, response));
+                            group.clock.nanoTime() + EMPTY_FETCH_INTERVAL_NANOS,
+                            pending.future,
+                            response));
         } else {
             pending.future.complete(response);
         }
@@ -262,7 +266,8 @@ public final class PeerChannel implements NetworkChannel {
             return true;
         }
         var snapshot = request.topics().get(0).partitions().get(0).snapshotId();
-        return snapshotFetcher.prepare(new OffsetAndEpoch(snapshot.endOffset(), snapshot.epoch()), node);
+        return snapshotFetcher.prepare(
+                new OffsetAndEpoch(snapshot.endOffset(), snapshot.epoch()), node);
     }
 
     /// Runs before the engine is polled; returns the nanoseconds until the next call is due.
@@ -274,7 +279,8 @@ public final class PeerChannel implements NetworkChannel {
             if (snapshotFetcher.consumeOutdated()
                     && due.response.data() instanceof FetchSnapshotResponseData snapshotResponse) {
                 // This makes the engine start over with the leader's latest snapshot.
-                snapshotResponse.topics()
+                snapshotResponse
+                        .topics()
                         .forEach(
                                 topic ->
                                         topic.partitions()
@@ -286,7 +292,9 @@ public final class PeerChannel implements NetworkChannel {
             }
             due.future.complete(due.response);
         }
-        return delayedResponses.isEmpty() ? wait : Math.min(wait, delayedResponses.element().at - now);
+        return delayedResponses.isEmpty()
+                ? wait
+                : Math.min(wait, delayedResponses.element().at - now);
     }
 
     public boolean isWaitingForSync() {
@@ -322,7 +330,8 @@ public final class PeerChannel implements NetworkChannel {
                                     .setPort(address.getPort()));
         }
         KafkaRaftClient<ByteBuffer> engine =
-                Check.present(client, "group %d: received a request before the engine started", group.id);
+                Check.present(
+                        client, "group %d: received a request before the engine started", group.id);
         if (message instanceof VoteRequestData) {
             EngineAccess.forgetUnreachableLeader(engine, node, time.milliseconds());
         }
@@ -392,7 +401,9 @@ public final class PeerChannel implements NetworkChannel {
     public void close() {}
 
     private record DelayedResponse(
-            long at, CompletableFuture<RaftResponse.Inbound> future, RaftResponse.Inbound response) {}
+            long at,
+            CompletableFuture<RaftResponse.Inbound> future,
+            RaftResponse.Inbound response) {}
 
     private record InFlightRequest(
             RaftRequest.Outbound request, CompletableFuture<RaftResponse.Inbound> future) {}

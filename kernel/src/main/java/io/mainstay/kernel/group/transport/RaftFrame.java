@@ -1,10 +1,9 @@
 package io.mainstay.kernel.group.transport;
 
+import io.mainstay.common.NumberedEnum;
 import io.mainstay.kernel.group.LargeCommands;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
-
-import io.mainstay.common.NumberedEnum;
 
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -125,7 +124,8 @@ public record RaftFrame(
             Proposal proposal) {
         ByteBuffer commands = proposal.commands();
         ByteBuffer frame =
-                ByteBuffer.allocate(HEADER_BYTES + ForwardedProposal.HEADER_BYTES + commands.remaining());
+                ByteBuffer.allocate(
+                        HEADER_BYTES + ForwardedProposal.HEADER_BYTES + commands.remaining());
         writeHeader(frame, group, PROPOSAL, (short) 0, (short) 0, term, incarnation);
         return frame.putLong(number)
                 .putLong(lowestPending)
@@ -195,7 +195,8 @@ public record RaftFrame(
     public ByteBuffer rejection(long number, ProposalOutcome.Rejected rejected) {
         byte[] message = rejected.message().getBytes(StandardCharsets.UTF_8);
         ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES + Long.BYTES + 1 + message.length);
-        writeHeader(frame, group, PROPOSAL_REJECTED, (short) 0, (short) 0, correlationId, incarnation);
+        writeHeader(
+                frame, group, PROPOSAL_REJECTED, (short) 0, (short) 0, correlationId, incarnation);
         return frame.putLong(number).put((byte) rejected.reason().number()).put(message).flip();
     }
 
@@ -212,9 +213,11 @@ public record RaftFrame(
     }
 
     /// @param index the read index: all offsets before it must be applied
-    public static ByteBuffer readIndexResponse(int group, int requestId, long incarnation, long index) {
+    public static ByteBuffer readIndexResponse(
+            int group, int requestId, long incarnation, long index) {
         ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES + Long.BYTES);
-        writeHeader(frame, group, READ_INDEX_RESPONSE, (short) 0, (short) 0, requestId, incarnation);
+        writeHeader(
+                frame, group, READ_INDEX_RESPONSE, (short) 0, (short) 0, requestId, incarnation);
         return frame.putLong(index).flip();
     }
 
@@ -222,7 +225,12 @@ public record RaftFrame(
     ///
     /// @param commands the commands, encoded as in a log entry after its header
     public record ForwardedProposal(
-            long number, long lowestPending, boolean freeing, int level, int count, ByteBuffer commands) {
+            long number,
+            long lowestPending,
+            boolean freeing,
+            int level,
+            int count,
+            ByteBuffer commands) {
 
         private static final int HEADER_BYTES = 2 * Long.BYTES + 2 + Integer.BYTES;
 

@@ -34,7 +34,8 @@ public record RaftFrameDispatcher(
                             RaftFrame.readRejection(frame.body()));
             case RaftFrame.READ_INDEX_REQUEST -> reads.followerReads().onRequest(node, frame);
             case RaftFrame.READ_INDEX_RESPONSE -> reads.followerReads().onResponse(frame);
-            default -> throw new IllegalArgumentException("unknown raft frame kind " + frame.kind());
+            default ->
+                    throw new IllegalArgumentException("unknown raft frame kind " + frame.kind());
         }
     }
 }

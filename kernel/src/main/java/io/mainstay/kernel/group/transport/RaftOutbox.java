@@ -17,7 +17,8 @@ public final class RaftOutbox {
     private final Journal journal;
     private final PriorityQueue<HeldFrame> held =
             new PriorityQueue<>(
-                    Comparator.comparingLong(HeldFrame::syncPosition).thenComparingLong(HeldFrame::sequence));
+                    Comparator.comparingLong(HeldFrame::syncPosition)
+                            .thenComparingLong(HeldFrame::sequence));
     private long sequence;
 
     public RaftOutbox(PeerLink link, Journal journal) {
@@ -88,5 +89,9 @@ public final class RaftOutbox {
 
     /// @param onUnreachable null for a response
     private record HeldFrame(
-            long syncPosition, long sequence, int node, ByteBuffer frame, @Nullable Runnable onUnreachable) {}
+            long syncPosition,
+            long sequence,
+            int node,
+            ByteBuffer frame,
+            @Nullable Runnable onUnreachable) {}
 }

@@ -1,18 +1,17 @@
 package io.mainstay.kernel.group.engine;
 
-import io.mainstay.kernel.group.FaultInjector;
-import io.mainstay.kernel.group.ProposalOutcome;
-import io.mainstay.kernel.group.QuietLog;
-import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.group.SteppedNode;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 
+import io.mainstay.kernel.group.FaultInjector;
+import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.kernel.group.QuietLog;
+import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroup.Role;
+import io.mainstay.kernel.group.SteppedNode;
 
 import org.apache.kafka.raft.LeaderAndEpoch;
 import org.junit.jupiter.api.AfterEach;
@@ -168,7 +167,8 @@ class GroupRebuilderTest {
         node.groups.engine(1).handleLeaderChange(new LeaderAndEpoch(OptionalInt.of(1), term + 1));
         assertThat(pending.join()).isInstanceOf(ProposalOutcome.Unknown.class);
         node.settle();
-        assertThat(events).containsExactly("gained " + term, "lost " + term, "gained " + (term + 1));
+        assertThat(events)
+                .containsExactly("gained " + term, "lost " + term, "gained " + (term + 1));
     }
 
     @Test
@@ -209,7 +209,8 @@ class GroupRebuilderTest {
         node.advance(Duration.ofSeconds(10));
         assertThat(node.role(1)).isEqualTo(Role.FENCED);
         assertThat(node.groups.group(1).status().rebuilds()).isEqualTo(2);
-        assertThat(logged("Raft group 1 stays fenced: applying the entry at offset " + offset)).isOne();
+        assertThat(logged("Raft group 1 stays fenced: applying the entry at offset " + offset))
+                .isOne();
         assertThat(node.groups.group(1).isPermanentlyFenced()).isTrue();
         int lines = logged.list.size();
         node.advance(Duration.ofMinutes(3));

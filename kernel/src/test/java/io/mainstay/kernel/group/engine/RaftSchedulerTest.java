@@ -1,14 +1,13 @@
 package io.mainstay.kernel.group.engine;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.SteppedNode;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.netty.channel.embedded.EmbeddedChannel;
 
 import org.junit.jupiter.api.Test;
@@ -110,7 +109,9 @@ class RaftSchedulerTest {
         turns.driverSignal.consumeSignal();
         node.clock.advance(Duration.ofNanos(delay));
         turns.commitLinger.join(1, 100, this::propose);
-        assertThat(turns.driverSignal.consumeSignal()).as("after the time that it expected them in").isTrue();
+        assertThat(turns.driverSignal.consumeSignal())
+                .as("after the time that it expected them in")
+                .isTrue();
     }
 
     private void advancePastTheLinger(EmbeddedChannel channel) {

@@ -1,20 +1,19 @@
 package io.mainstay.kernel.group.engine;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.LedgerWorkload;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.SimNode;
+import io.mainstay.kernel.group.engine.InitialVoters.Voter;
 import io.mainstay.kernel.group.log.EntrySerde;
 import io.mainstay.kernel.group.log.GroupStorage;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.log.JournalStateStore;
 import io.mainstay.kernel.group.payload.PayloadCache;
 import io.mainstay.kernel.group.transport.PeerLink;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.mainstay.kernel.group.engine.InitialVoters.Voter;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
@@ -141,7 +140,10 @@ class UpstreamDefectsTest {
 
                     @Override
                     public JournalStateStore newStateStore(int group, int nodeId, Journal journal) {
-                        JournalStateStore store = withWorkaround ? storeWithWorkaround(nodeId) : storeWithoutWorkaround(nodeId);
+                        JournalStateStore store =
+                                withWorkaround
+                                        ? storeWithWorkaround(nodeId)
+                                        : storeWithoutWorkaround(nodeId);
                         store.onReplay(lostElection());
                         return store;
                     }

@@ -87,7 +87,8 @@ class WorkSignalTest {
 
     /// Starts the owner thread. Its first iteration counts down `working` and blocks until
     /// `mayEnd`; later iterations are only counted.
-    private Thread started(AtomicInteger iterations, CountDownLatch working, CountDownLatch mayEnd) {
+    private Thread started(
+            AtomicInteger iterations, CountDownLatch working, CountDownLatch mayEnd) {
         Thread thread =
                 new Thread(
                         () -> {

@@ -85,7 +85,8 @@ class BatchTableTest {
         }
     }
 
-    private static void assertSameBatch(@Nullable BatchRef found, Map.@Nullable Entry<Long, BatchRef> wanted) {
+    private static void assertSameBatch(
+            @Nullable BatchRef found, Map.@Nullable Entry<Long, BatchRef> wanted) {
         assertThat(found == null ? List.of() : numbers(found))
                 .isEqualTo(wanted == null ? List.of() : numbers(wanted.getValue()));
     }

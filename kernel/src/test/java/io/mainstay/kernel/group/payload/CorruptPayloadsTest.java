@@ -1,11 +1,10 @@
 package io.mainstay.kernel.group.payload;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mainstay.kernel.group.PayloadMachine;
 import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.kernel.group.SteppedNode;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.JournalVerifier;
 import io.mainstay.platform.sim.SimDisk;
@@ -39,7 +38,8 @@ class CorruptPayloadsTest {
             intact.proposeToPayloadMachine(GROUP, PayloadMachine.put(i, EVERYTHING, payload(i)));
             for (int other = 0; other < 3; other++) {
                 long number = 1_000 + i * 3 + other;
-                intact.proposeToPayloadMachine(2, PayloadMachine.put(number, EVERYTHING, new byte[1_500]));
+                intact.proposeToPayloadMachine(
+                        2, PayloadMachine.put(number, EVERYTHING, new byte[1_500]));
                 intact.proposeToPayloadMachine(2, PayloadMachine.remove(number));
             }
             intact.clock.advance(Duration.ofMillis(50));
@@ -73,7 +73,10 @@ class CorruptPayloadsTest {
                     .as("state of group %d, %s", group, what)
                     .isEqualTo(intact.payloadMachines.get(group).digest());
         }
-        assertThat(node.payloadMachines.get(GROUP).countUnreadable(node.groups.group(GROUP).payloads()))
+        assertThat(
+                        node.payloadMachines
+                                .get(GROUP)
+                                .countUnreadable(node.groups.group(GROUP).payloads()))
                 .as("unreadable, %s", what)
                 .isEqualTo(unreadable);
     }
@@ -122,14 +125,21 @@ class CorruptPayloadsTest {
         node.settle();
         node.kill();
         assertThat(node.payloadMachines.get(GROUP).has(5_000)).isTrue();
-        assertThat(node.payloadMachines.get(GROUP).countUnreadable(node.groups.group(GROUP).payloads()))
+        assertThat(
+                        node.payloadMachines
+                                .get(GROUP)
+                                .countUnreadable(node.groups.group(GROUP).payloads()))
                 .isEqualTo(unreadable);
         for (int number = 0; number < PAYLOADS; number++) {
             node.proposeToPayloadMachine(GROUP, PayloadMachine.remove(number));
         }
         node.settle();
         node.kill();
-        assertThat(node.payloadMachines.get(GROUP).countUnreadable(node.groups.group(GROUP).payloads())).isZero();
+        assertThat(
+                        node.payloadMachines
+                                .get(GROUP)
+                                .countUnreadable(node.groups.group(GROUP).payloads()))
+                .isZero();
         node.close();
     }
 
@@ -161,7 +171,9 @@ class CorruptPayloadsTest {
                     continue;
                 }
                 int unreadable =
-                        node.payloadMachines.get(GROUP).countUnreadable(node.groups.group(GROUP).payloads());
+                        node.payloadMachines
+                                .get(GROUP)
+                                .countUnreadable(node.groups.group(GROUP).payloads());
                 passedOver += unreadable > 0 ? 1 : 0;
                 assertServes(node, unreadable, name + " from " + at + " to " + to);
             }

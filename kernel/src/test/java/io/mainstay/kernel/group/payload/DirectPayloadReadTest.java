@@ -1,10 +1,9 @@
 package io.mainstay.kernel.group.payload;
 
-import io.mainstay.kernel.group.PayloadMachine;
-import io.mainstay.kernel.group.SteppedNode;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.kernel.group.PayloadMachine;
+import io.mainstay.kernel.group.SteppedNode;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.platform.sim.SimDisk;
 
@@ -41,7 +40,9 @@ class DirectPayloadReadTest {
     }
 
     private int countDirectlyReadable() {
-        return node.payloadMachines.get(GROUP).countDirectlyReadable(node.groups.group(GROUP).payloads());
+        return node.payloadMachines
+                .get(GROUP)
+                .countDirectlyReadable(node.groups.group(GROUP).payloads());
     }
 
     @Test
@@ -63,6 +64,10 @@ class DirectPayloadReadTest {
         node.settle();
         evictCache();
         assertThat(countDirectlyReadable()).isEqualTo(1);
-        assertThat(node.payloadMachines.get(GROUP).countUnreadable(node.groups.group(GROUP).payloads())).isZero();
+        assertThat(
+                        node.payloadMachines
+                                .get(GROUP)
+                                .countUnreadable(node.groups.group(GROUP).payloads()))
+                .isZero();
     }
 }

@@ -18,7 +18,11 @@ class JournalPayloadStoreTest {
     private static final int ENTRY_BYTES = 100;
 
     private final JournalPayloadStore payloads =
-            new JournalPayloadStore(1, null, new PayloadCache(PayloadCache.DEFAULT_MAX_BYTES, PayloadCache.DEFAULT_EXTENTS_PER_RUN));
+            new JournalPayloadStore(
+                    1,
+                    null,
+                    new PayloadCache(
+                            PayloadCache.DEFAULT_MAX_BYTES, PayloadCache.DEFAULT_EXTENTS_PER_RUN));
 
     private void replay(long offset) {
         MemoryRecords records =

@@ -79,11 +79,14 @@ class PackedExtentsTest {
 
     @Test
     void smallExtentTakesAboutTenBytes() {
-        PackedExtents.Builder builder = new PackedExtents.Builder(PayloadCache.DEFAULT_EXTENTS_PER_RUN);
+        PackedExtents.Builder builder =
+                new PackedExtents.Builder(PayloadCache.DEFAULT_EXTENTS_PER_RUN);
         for (int i = 0; !builder.isFull(); i++) {
             builder.add(
-                    new PayloadExtent(i * 160L, i * 160L + 150, i * 320L + 5_000, 210, i * 2L, null));
+                    new PayloadExtent(
+                            i * 160L, i * 160L + 150, i * 320L + 5_000, 210, i * 2L, null));
         }
-        assertThat(builder.build().packedBytes()).isLessThan(10 * PayloadCache.DEFAULT_EXTENTS_PER_RUN);
+        assertThat(builder.build().packedBytes())
+                .isLessThan(10 * PayloadCache.DEFAULT_EXTENTS_PER_RUN);
     }
 }

@@ -1,17 +1,16 @@
 package io.mainstay.kernel.group.payload;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.PayloadMachine;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.kernel.group.ProposalOutcome.Applied;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.SteppedNode;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import io.mainstay.kernel.group.ProposalOutcome.Applied;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.JournalVerifier;
 import io.mainstay.platform.sim.SimDisk;
@@ -62,7 +61,8 @@ class PayloadRelocationTest {
     }
 
     private CompletableFuture<ProposalOutcome> put(long number, int bytes) {
-        return node.proposeToPayloadMachine(GROUP, PayloadMachine.put(number, EVERYTHING, payload(bytes)));
+        return node.proposeToPayloadMachine(
+                GROUP, PayloadMachine.put(number, EVERYTHING, payload(bytes)));
     }
 
     /// Writes and releases short-lived payloads, in the same group and in another one.
@@ -82,7 +82,9 @@ class PayloadRelocationTest {
     }
 
     private void check() {
-        node.payloadMachines.get(GROUP).check(node.groups.group(GROUP).payloads(), "group " + GROUP);
+        node.payloadMachines
+                .get(GROUP)
+                .check(node.groups.group(GROUP).payloads(), "group " + GROUP);
     }
 
     @Test
@@ -171,7 +173,8 @@ class PayloadRelocationTest {
             }
             if (i % 4 == 0) {
                 int group = 1 + chance.nextInt(3);
-                node.proposeToPayloadMachine(group, PayloadMachine.put(next, EVERYTHING, payload(900)));
+                node.proposeToPayloadMachine(
+                        group, PayloadMachine.put(next, EVERYTHING, payload(900)));
                 node.proposeToPayloadMachine(group, PayloadMachine.remove(next++));
             }
             node.clock.advance(Duration.ofMillis(chance.nextInt(30)));

@@ -1,13 +1,12 @@
 package io.mainstay.kernel.group.proposal;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mainstay.kernel.group.CommandBatcher;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.SteppedNode;
-
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.platform.sim.SimDisk;
 
@@ -29,7 +28,8 @@ class CommitLingerTest {
 
     private final SteppedNode node =
             new SteppedNode(new SimDisk(64 << 20), new JournalConfig(1 << 20, 0), 1);
-    private final List<CommandBatcher<Object>> batchers = List.of(batcher(1), batcher(2), batcher(3));
+    private final List<CommandBatcher<Object>> batchers =
+            List.of(batcher(1), batcher(2), batcher(3));
     private final List<Object> replies = new ArrayList<>();
     private int sent;
 
@@ -54,7 +54,8 @@ class CommitLingerTest {
     }
 
     private void send(int bytes) {
-        batchers.get(sent++ % batchers.size()).submit(1, ByteBuffer.allocate(bytes), false, replies::add);
+        batchers.get(sent++ % batchers.size())
+                .submit(1, ByteBuffer.allocate(bytes), false, replies::add);
     }
 
     private int open() {
@@ -202,6 +203,7 @@ class CommitLingerTest {
         node.close();
         send(8);
         assertThat(open()).isZero();
-        assertThat(replies.subList(sent - 2, sent)).hasOnlyElementsOfType(ProposalOutcome.Rejected.class);
+        assertThat(replies.subList(sent - 2, sent))
+                .hasOnlyElementsOfType(ProposalOutcome.Rejected.class);
     }
 }

@@ -1,10 +1,10 @@
 package io.mainstay.kernel.group.snapshot;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.SteppedNode;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,8 +1,8 @@
 package io.mainstay.kernel.group.transport;
 
-import io.mainstay.kernel.group.GroupKind;
-
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.kernel.group.GroupKind;
 
 import org.junit.jupiter.api.Test;
 

@@ -1,12 +1,12 @@
 package io.mainstay.kernel.group.transport;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mainstay.kernel.group.FaultMix;
 import io.mainstay.kernel.group.KernelSimulation;
 import io.mainstay.kernel.group.LedgerWorkload;
 import io.mainstay.kernel.group.PlantedBug;
 import io.mainstay.kernel.group.SimChecker;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 

@@ -18,7 +18,11 @@ public final class SessionFormats {
 
     public static final List<GoldenFormat<?>> ALL =
             List.of(
-                    GoldenFormat.of("peer/queue-request", SessionRequest.class, SessionRequestCodec::encode, SessionRequestCodec::decode)
+                    GoldenFormat.of(
+                                    "peer/queue-request",
+                                    SessionRequest.class,
+                                    SessionRequestCodec::encode,
+                                    SessionRequestCodec::decode)
                             .withExamples(
                                     List.of(commit(null), commit(new PublishId("publisher", 9))))
                             .exempting("ConsumerSpec.window"),
@@ -26,7 +30,9 @@ public final class SessionFormats {
                                     "peer/queue-response",
                                     SessionResponse.class,
                                     SessionFormats::encode,
-                                    bytes -> SessionResponseCodec.decode(new SessionFieldReader(bytes)))
+                                    bytes ->
+                                            SessionResponseCodec.decode(
+                                                    new SessionFieldReader(bytes)))
                             .withExamples(
                                     List.of(
                                             new SessionResponse.Proposed(
@@ -58,7 +64,8 @@ public final class SessionFormats {
     /// Sends the frame until the link has counted up to the call's number.
     private static ByteBuffer encode(Call call) {
         RecordingCalls calls = new RecordingCalls(ByteBuffer.allocate(0));
-        RpcSessionLink link = new RpcSessionLink(1, calls, CallKind.QUEUES, call::conversation, () -> 0);
+        RpcSessionLink link =
+                new RpcSessionLink(1, calls, CallKind.QUEUES, call::conversation, () -> 0);
         link.serve(null, null);
         // The other node's heartbeat opens the conversation that responses are sent in.
         calls.receive(
@@ -89,7 +96,8 @@ public final class SessionFormats {
     private static SessionRequest commit(PublishId id) {
         ByteBuffer properties = ByteBuffer.allocate(2);
         ByteBuffer body = ByteBuffer.wrap(new byte[] {1, 2, 3});
-        RemoteMessage message = new RemoteMessage("x", "k", properties, body, 4, 5, id != null, 6, id);
+        RemoteMessage message =
+                new RemoteMessage("x", "k", properties, body, 4, 5, id != null, 6, id);
         return new SessionRequest.Commit(
                 1,
                 2,

@@ -114,7 +114,8 @@ public final class QueueCommandCodec {
                             .flip();
             case Numbered(long sender, long number) -> encodeLongs(NUMBERED, sender, number);
             case Publish _, Chunk _, PublishChunked _, Once _ ->
-                    throw new IllegalArgumentException("A publish command must be encoded together with its message");
+                    throw new IllegalArgumentException(
+                            "A publish command must be encoded together with its message");
         };
     }
 
@@ -163,8 +164,11 @@ public final class QueueCommandCodec {
                     case PublishChunked publish -> publish.bytes();
                     case CommitHeld commit -> 2;
                     case Numbered numbered -> 1;
-                    case Held held -> throw new IllegalArgumentException("Nested held command: " + held);
-                    case Once once -> throw new IllegalArgumentException("Cannot compute the size of an idempotent publish command");
+                    case Held held ->
+                            throw new IllegalArgumentException("Nested held command: " + held);
+                    case Once once ->
+                            throw new IllegalArgumentException(
+                                    "Cannot compute the size of an idempotent publish command");
                 };
         return 32 + (long) numbers * Long.BYTES;
     }

@@ -78,7 +78,8 @@ final class LeaderDelayedExchange {
     /// @param bytes `null` if the message cannot be read
     private record Loaded(DelayedMessage message, @Nullable ByteBuffer bytes) {}
 
-    LeaderDelayedExchange(DelayedExchangeContext context, DelayedExchangeManager manager, QueueView view) {
+    LeaderDelayedExchange(
+            DelayedExchangeContext context, DelayedExchangeManager manager, QueueView view) {
         this.context = context;
         this.manager = manager;
         this.session = context.openPublishSession();
@@ -170,7 +171,9 @@ final class LeaderDelayedExchange {
                     if (!batch.isEmpty() && bytes[0] > BATCH_BYTES) {
                         return false;
                     }
-                    batch.add(new ReadRequest(message, context.messageLoader().chunksOf(message.entry())));
+                    batch.add(
+                            new ReadRequest(
+                                    message, context.messageLoader().chunksOf(message.entry())));
                     return batch.size() < BATCH_MESSAGES;
                 });
         return batch;
@@ -353,7 +356,8 @@ final class LeaderDelayedExchange {
                     () ->
                             context.proposeControl(
                                     new QueueCommand.SettleDelayed(view.id(), keys),
-                                    retryOutcome -> context.submit(() -> onSettled(keys, retryOutcome))));
+                                    retryOutcome ->
+                                            context.submit(() -> onSettled(keys, retryOutcome))));
         }
     }
 

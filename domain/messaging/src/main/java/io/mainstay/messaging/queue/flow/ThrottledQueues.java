@@ -14,7 +14,10 @@ public final class ThrottledQueues {
         if (throttled == contains(queue)) {
             return;
         }
-        ids = throttled ? append(ids, queue) : Arrays.stream(ids).filter(id -> id != queue).toArray();
+        ids =
+                throttled
+                        ? append(ids, queue)
+                        : Arrays.stream(ids).filter(id -> id != queue).toArray();
     }
 
     private static long[] append(long[] ids, long queue) {

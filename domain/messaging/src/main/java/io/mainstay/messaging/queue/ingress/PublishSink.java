@@ -11,5 +11,6 @@ public interface PublishSink {
     Executor executor();
 
     /// Runs on [#executor].
-    void onPublishCompleted(PublishListener listener, long sequence, int bytes, PublishOutcome outcome);
+    void onPublishCompleted(
+            PublishListener listener, long sequence, int bytes, PublishOutcome outcome);
 }

@@ -41,12 +41,17 @@ public final class PublishTargets {
         List<QueueView> others = new ArrayList<>();
         for (QueueView queue : queues) {
             if (queue.type() == QueueView.Type.DELAYED) {
-                parts.add(new Part(queue.group(), new DelayedOutgoingMessage(message), List.of(queue)));
+                parts.add(
+                        new Part(
+                                queue.group(),
+                                new DelayedOutgoingMessage(message),
+                                List.of(queue)));
             } else {
                 others.add(queue);
             }
         }
-        byGroup(others).forEach((group, groupQueues) -> addParts(group, message, groupQueues, parts));
+        byGroup(others)
+                .forEach((group, groupQueues) -> addParts(group, message, groupQueues, parts));
         return parts;
     }
 

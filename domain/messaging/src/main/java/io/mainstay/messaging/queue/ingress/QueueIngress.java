@@ -2,8 +2,8 @@ package io.mainstay.messaging.queue.ingress;
 
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.Proposal;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.OutgoingMessage;
 import io.mainstay.messaging.api.QueueSession.PublishListener;
 import io.mainstay.messaging.message.PublishId;
@@ -72,7 +72,8 @@ public final class QueueIngress {
         }
     }
 
-    public QueueIngress(QueueCommandLog log, ProposalBufferPool buffers, UploadIdGenerator uploadIds) {
+    public QueueIngress(
+            QueueCommandLog log, ProposalBufferPool buffers, UploadIdGenerator uploadIds) {
         this.log = log;
         this.buffers = buffers;
         this.uploadIds = uploadIds;
@@ -174,7 +175,8 @@ public final class QueueIngress {
             int chunks = 0;
             while (body.hasRemaining()) {
                 int chunkBytes = Math.min(CHUNK_BYTES, body.remaining());
-                PublishProposalBatch batch = batchWithSpace(QueueCommandCodec.CHUNK_HEADER_BYTES + chunkBytes);
+                PublishProposalBatch batch =
+                        batchWithSpace(QueueCommandCodec.CHUNK_HEADER_BYTES + chunkBytes);
                 ByteBuffer target = batch.begin(QueueCommandCodec.CHUNK_HEADER_BYTES + chunkBytes);
                 QueueCommandCodec.writeChunkHeader(target, process, upload);
                 target.put(body.slice(body.position(), chunkBytes));
@@ -216,7 +218,9 @@ public final class QueueIngress {
             long number = ++batchCount;
             batch =
                     new PublishProposalBatch(
-                            Math.max(lastBytes, bytes + 64), buffers, () -> onBatchCompleted(number));
+                            Math.max(lastBytes, bytes + 64),
+                            buffers,
+                            () -> onBatchCompleted(number));
             openBatch = batch;
         }
         return batch;
@@ -304,7 +308,9 @@ public final class QueueIngress {
     ///
     /// @param done receives the outcome, on the apply thread or on the calling thread
     public void proposeControl(
-            List<? extends QueueCommand> commands, Durability durability, Consumer<ProposalOutcome> done) {
+            List<? extends QueueCommand> commands,
+            Durability durability,
+            Consumer<ProposalOutcome> done) {
         Proposal proposal = new Proposal(durability, done::accept);
         for (QueueCommand command : commands) {
             add(proposal, command);

@@ -74,13 +74,15 @@ abstract class AbstractLeaderQueue {
 
     /// Like [#addConsumer], for a consumer that resumes with its unacked messages and replaces its
     /// previous instance.
-    abstract TopologyOutcome.@Nullable Rejected resumeConsumer(QueueConsumerState consumer, ResumeState resume);
+    abstract TopologyOutcome.@Nullable Rejected resumeConsumer(
+            QueueConsumerState consumer, ResumeState resume);
 
     /// Restores the owner's unacked messages from an earlier leader or session.
     ///
     /// @param ranges pairs of first and last sequence
     /// @param previous the owner in the earlier session, if this node has led the queue since then
-    abstract void restoreUnacked(DeliveryOwner owner, long[] ranges, @Nullable DeliveryOwner previous);
+    abstract void restoreUnacked(
+            DeliveryOwner owner, long[] ranges, @Nullable DeliveryOwner previous);
 
     /// Cancels the subscription. Its unacked messages stay unacked.
     ///

@@ -77,7 +77,9 @@ final class ConsumerHandle implements QueueConsumer {
     /// Returns the queue that serves this consumer and marks it dirty; `null` if it no longer
     /// exists. Apply thread only.
     private @Nullable AbstractLeaderQueue servingQueue() {
-        return readsReplica ? dispatcher.streamReplicas().markAndGet(queue.id()) : dispatcher.markAndGet(queue.id());
+        return readsReplica
+                ? dispatcher.streamReplicas().markAndGet(queue.id())
+                : dispatcher.markAndGet(queue.id());
     }
 
     QueueConsumerState state() {
@@ -103,7 +105,10 @@ final class ConsumerHandle implements QueueConsumer {
                 () -> {
                     if (!cancelled) {
                         Rejected rejection = dispatcher.inaccessibleRejection(queue);
-                        execute(() -> listener.onRejected(this, rejection.reason(), rejection.message()));
+                        execute(
+                                () ->
+                                        listener.onRejected(
+                                                this, rejection.reason(), rejection.message()));
                     }
                 };
         if (readsReplica) {
@@ -119,12 +124,18 @@ final class ConsumerHandle implements QueueConsumer {
         if (cancelled || state.outbox.isClosed()) {
             return;
         }
-        AbstractLeaderQueue target = readsReplica ? dispatcher.streamReplicas().open(queue) : dispatcher.markAndGet(queue.id());
+        AbstractLeaderQueue target =
+                readsReplica
+                        ? dispatcher.streamReplicas().open(queue)
+                        : dispatcher.markAndGet(queue.id());
         if (target == null) {
             reject(QueueRejections.notFound(queue));
             return;
         }
-        Rejected rejection = resumeState == null ? target.addConsumer(state) : target.resumeConsumer(state, resumeState);
+        Rejected rejection =
+                resumeState == null
+                        ? target.addConsumer(state)
+                        : target.resumeConsumer(state, resumeState);
         if (rejection != null) {
             reject(rejection);
         }

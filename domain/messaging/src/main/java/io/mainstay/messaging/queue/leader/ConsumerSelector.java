@@ -14,7 +14,8 @@ import java.util.TreeSet;
 final class ConsumerSelector {
 
     private static final Comparator<QueueConsumerState> BY_PRIORITY =
-            Comparator.comparingInt((QueueConsumerState consumer) -> consumer.spec.priority()).reversed();
+            Comparator.comparingInt((QueueConsumerState consumer) -> consumer.spec.priority())
+                    .reversed();
 
     /// All consumers, by priority and then in subscription order.
     private final TreeSet<QueueConsumerState> all =

@@ -52,7 +52,8 @@ final class DeadLetterPublisher {
     private boolean loading;
 
     /// @param rejected the message, if the queue rejected the publish; it then has no sequence
-    private record PendingDeadLetter(long sequence, DeadLetterReason reason, @Nullable RejectedMessage rejected) {}
+    private record PendingDeadLetter(
+            long sequence, DeadLetterReason reason, @Nullable RejectedMessage rejected) {}
 
     DeadLetterPublisher(QueueDispatcher dispatcher, LeaderQueue queue) {
         this.dispatcher = dispatcher;
@@ -71,7 +72,9 @@ final class DeadLetterPublisher {
     /// Dead-letters a publish that the full queue rejected.
     void add(RejectedMessage message) {
         if (waiting.size() < MAX_REJECTED) {
-            waiting.add(new PendingDeadLetter(ReadyMessages.NONE, DeadLetterReason.MAX_LENGTH, message));
+            waiting.add(
+                    new PendingDeadLetter(
+                            ReadyMessages.NONE, DeadLetterReason.MAX_LENGTH, message));
             drain();
         }
     }
@@ -89,7 +92,9 @@ final class DeadLetterPublisher {
             if (bytes == null) {
                 loading = true;
                 long[] chunks =
-                        rejected == null ? dispatcher.messageLoader().chunksOf(entry) : rejected.chunks();
+                        rejected == null
+                                ? dispatcher.messageLoader().chunksOf(entry)
+                                : rejected.chunks();
                 dispatcher.messageLoader().executeRead(() -> load(next, entry, chunks));
                 return;
             }
@@ -138,7 +143,9 @@ final class DeadLetterPublisher {
         RepublishedMessage deadLetter = buildDeadLetter(item, message, targets);
         MessageSpanFactory traces = dispatcher.traces();
         MessageSpan span =
-                traces == null ? null : traces.startDeadLetter(queue.view, message, item.reason.headerValue());
+                traces == null
+                        ? null
+                        : traces.startDeadLetter(queue.view, message, item.reason.headerValue());
         if (span != null) {
             span.recordQueueCount(targets.size());
         }
@@ -153,7 +160,9 @@ final class DeadLetterPublisher {
                 (sequence, outcome) -> {
                     if (outcome == PublishOutcome.FAILED) {
                         if (span != null) {
-                            span.fail("UNCONFIRMED", "The dead letter was not confirmed and will be retried");
+                            span.fail(
+                                    "UNCONFIRMED",
+                                    "The dead letter was not confirmed and will be retried");
                         }
                         inFlight--;
                         dispatcher.retryLater(
@@ -189,7 +198,8 @@ final class DeadLetterPublisher {
         dispatcher.markDirty(queue);
     }
 
-    private RepublishedMessage buildDeadLetter(PendingDeadLetter item, StoredMessage message, Set<QueueView> targets) {
+    private RepublishedMessage buildDeadLetter(
+            PendingDeadLetter item, StoredMessage message, Set<QueueView> targets) {
         MessageProperties properties = properties(message);
         FieldTable headers = properties.headers();
         List<String> keys = new ArrayList<>();

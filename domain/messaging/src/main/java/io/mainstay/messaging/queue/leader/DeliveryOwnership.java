@@ -16,7 +16,8 @@ final class DeliveryOwnership {
 
     /// @param takeReady removes a ready message that may have been delivered before; returns false
     ///     if there is no such message
-    DeliveryOwnership(UnackedMessages unacked, ConsumerSelector consumers, LongPredicate takeReady) {
+    DeliveryOwnership(
+            UnackedMessages unacked, ConsumerSelector consumers, LongPredicate takeReady) {
         this.unacked = unacked;
         this.consumers = consumers;
         this.takeReady = takeReady;
@@ -44,8 +45,10 @@ final class DeliveryOwnership {
     /// Passes each sequence from `first` to `last` that the owner may settle to `action`.
     void forEachReceived(DeliveryOwner owner, long first, long last, LongConsumer action) {
         // Compare unsigned: across priority levels, the difference can overflow a signed long.
-        if (!owner.outbox.exactSettlements && Long.compareUnsigned(last - first, unacked.size()) > 0) {
-            unacked.between(first, last).forEach(sequence -> acceptIfReceived(owner, sequence, action));
+        if (!owner.outbox.exactSettlements
+                && Long.compareUnsigned(last - first, unacked.size()) > 0) {
+            unacked.between(first, last)
+                    .forEach(sequence -> acceptIfReceived(owner, sequence, action));
             for (long sequence : owner.lostBetween(first, last)) {
                 acceptIfReceived(owner, sequence, action);
             }

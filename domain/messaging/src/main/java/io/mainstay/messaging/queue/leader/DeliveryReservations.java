@@ -1,7 +1,7 @@
 package io.mainstay.messaging.queue.leader;
 
-import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.MessageSequence;
+import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.state.QueueState;
 
 import java.util.HashMap;
@@ -31,10 +31,12 @@ final class DeliveryReservations {
         int priority = MessageSequence.priority(sequence);
         long number = MessageSequence.number(sequence);
         long reserved = state.levelOf(sequence).reserved();
-        if (number + RESERVE_AHEAD / 2 >= reserved && requested.getOrDefault(priority, 0L) <= number + RESERVE_AHEAD / 2) {
+        if (number + RESERVE_AHEAD / 2 >= reserved
+                && requested.getOrDefault(priority, 0L) <= number + RESERVE_AHEAD / 2) {
             long upTo = number + RESERVE_AHEAD;
             requested.put(priority, upTo);
-            dispatcher.enqueueCommand(new QueueCommand.Reserve(queue, MessageSequence.of(priority, upTo)));
+            dispatcher.enqueueCommand(
+                    new QueueCommand.Reserve(queue, MessageSequence.of(priority, upTo)));
         }
         return number < reserved;
     }

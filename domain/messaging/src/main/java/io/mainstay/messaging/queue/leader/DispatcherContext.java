@@ -45,7 +45,11 @@ public interface DispatcherContext {
     Collection<QueueView> queuesOf(int group);
 
     /// Proposes commands other than publishes to a group.
-    void proposeControl(int group, List<QueueCommand> commands, Durability durability, Consumer<ProposalOutcome> done);
+    void proposeControl(
+            int group,
+            List<QueueCommand> commands,
+            Durability durability,
+            Consumer<ProposalOutcome> done);
 
     /// Publishes to queues of any group. The listener runs on the apply thread, in an iteration of
     /// `dispatcher`.

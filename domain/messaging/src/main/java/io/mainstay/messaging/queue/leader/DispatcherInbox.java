@@ -96,7 +96,9 @@ final class DispatcherInbox {
         if (tasks.isEmpty()) {
             return;
         }
-        boolean all = nowMs - notLeaderSinceMs >= LEADER_WAIT_TIMEOUT_MS || noLeadershipExpected.getAsBoolean();
+        boolean all =
+                nowMs - notLeaderSinceMs >= LEADER_WAIT_TIMEOUT_MS
+                        || noLeadershipExpected.getAsBoolean();
         synchronized (tasks) {
             // The lock ensures that either the new leader runs all of a session's requests, or the
             // requests before its teardown see that the session has ended.

@@ -50,7 +50,9 @@ final class DispatcherLogWriter {
     /// Records that the queue has pending settlements.
     void onSettled(AbstractLeaderQueue queue) {
         settling.add(queue);
-        flushRequested |= queue.settlements.shouldFlush() || RejectLimits.of(queue.view.settings()).isLimited();
+        flushRequested |=
+                queue.settlements.shouldFlush()
+                        || RejectLimits.of(queue.view.settings()).isLimited();
     }
 
     /// Logs the pending settlements in this iteration, without lingering.
@@ -100,7 +102,9 @@ final class DispatcherLogWriter {
             }
         }
         dispatcher.proposeControl(
-                sent, durability(sent), outcome -> dispatcher.submit(() -> onProposalCompleted(sent, outcome)));
+                sent,
+                durability(sent),
+                outcome -> dispatcher.submit(() -> onProposalCompleted(sent, outcome)));
     }
 
     /// Syncs only for a durable queue's reservation. A power failure may lose an ack, but the
@@ -141,7 +145,8 @@ final class DispatcherLogWriter {
         if (dispatcher.isLeader() && !(outcome instanceof ProposalOutcome.Applied)) {
             // Settling is idempotent, so a retry is safe.
             dispatcher.runAt(
-                    dispatcher.nowMs() + QueueDispatcher.RETRY_BACKOFF_MS, () -> sent.forEach(this::requeue));
+                    dispatcher.nowMs() + QueueDispatcher.RETRY_BACKOFF_MS,
+                    () -> sent.forEach(this::requeue));
         }
     }
 

@@ -13,8 +13,8 @@ import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.message.DeadLetterReason;
 import io.mainstay.messaging.message.StoredMessage;
-import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.MessageSequence;
+import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.flow.ConsumerLagDetector;
 import io.mainstay.messaging.queue.state.QueueEntry;
 import io.mainstay.messaging.queue.state.QueueState;
@@ -260,7 +260,8 @@ final class LeaderQueue extends AbstractLeaderQueue {
                 left--;
                 continue;
             }
-            ByteBuffer body = mayDeliver(sequence) ? readAhead.getOrFetch(sequence, entry, demand) : null;
+            ByteBuffer body =
+                    mayDeliver(sequence) ? readAhead.getOrFetch(sequence, entry, demand) : null;
             if (body == null && !hasDemand()) {
                 break;
             }
@@ -298,7 +299,8 @@ final class LeaderQueue extends AbstractLeaderQueue {
         dispatcher.throttledQueues().set(view.id(), lagging);
     }
 
-    private boolean deliverOne(ReadyMessages messages, long sequence, QueueEntry entry, ByteBuffer body) {
+    private boolean deliverOne(
+            ReadyMessages messages, long sequence, QueueEntry entry, ByteBuffer body) {
         boolean wasDelivered = messages.isRedelivered(sequence);
         int returns = returnCount(sequence);
         // Consumers come first: one of them would have the message had it arrived before the
@@ -308,7 +310,8 @@ final class LeaderQueue extends AbstractLeaderQueue {
         if (consumer != null) {
             messages.take(sequence);
             recordDelivery(consumer, sequence, consumer.spec.autoAck(), wasDelivered);
-            consumer.deliver(new Delivery(sequence, wasDelivered, returns, new StoredMessage(body)));
+            consumer.deliver(
+                    new Delivery(sequence, wasDelivered, returns, new StoredMessage(body)));
             dispatcher.markForFlush(consumer.outbox);
             return true;
         }
@@ -329,7 +332,8 @@ final class LeaderQueue extends AbstractLeaderQueue {
         return true;
     }
 
-    private void recordDelivery(DeliveryOwner owner, long sequence, boolean autoAck, boolean wasDelivered) {
+    private void recordDelivery(
+            DeliveryOwner owner, long sequence, boolean autoAck, boolean wasDelivered) {
         delivered++;
         redelivered += wasDelivered ? 1 : 0;
         counters.recordDelivery(owner, autoAck);
@@ -394,7 +398,8 @@ final class LeaderQueue extends AbstractLeaderQueue {
                         : consumers.hasExclusive()
                                 || (consumer.exclusive() && !consumers.isEmpty());
         return rejected
-                ? new TopologyOutcome.Rejected(Reason.ACCESS_REFUSED, displayName() + " in exclusive use")
+                ? new TopologyOutcome.Rejected(
+                        Reason.ACCESS_REFUSED, displayName() + " in exclusive use")
                 : null;
     }
 
@@ -417,7 +422,8 @@ final class LeaderQueue extends AbstractLeaderQueue {
     }
 
     @Override
-    TopologyOutcome.@Nullable Rejected resumeConsumer(QueueConsumerState consumer, ResumeState resume) {
+    TopologyOutcome.@Nullable Rejected resumeConsumer(
+            QueueConsumerState consumer, ResumeState resume) {
         QueueConsumerState previous = resume.previousState();
         if (previous != null) {
             consumers.remove(previous);
@@ -435,7 +441,8 @@ final class LeaderQueue extends AbstractLeaderQueue {
                 requeue(sequence);
             }
         }
-        TopologyOutcome.Rejected rejected = resume.cancelled() ? null : checkExclusive(consumer.spec);
+        TopologyOutcome.Rejected rejected =
+                resume.cancelled() ? null : checkExclusive(consumer.spec);
         if (rejected == null && !resume.cancelled()) {
             consumers.add(consumer, resume.resumePoint());
             if (consumer.unackedCount > 0) {
@@ -476,7 +483,8 @@ final class LeaderQueue extends AbstractLeaderQueue {
 
     @Override
     void settle(DeliveryOwner owner, long first, long last, Settlement settlement) {
-        ownership.forEachReceived(owner, first, last, sequence -> settle(owner, sequence, settlement));
+        ownership.forEachReceived(
+                owner, first, last, sequence -> settle(owner, sequence, settlement));
     }
 
     @Override
@@ -574,7 +582,8 @@ final class LeaderQueue extends AbstractLeaderQueue {
     void shutDown(TopologyOutcome.Rejected rejection) {
         for (QueueConsumerState consumer : consumers.toList()) {
             consumers.remove(consumer);
-            consumer.notifyCancelled(rejection.message(), rejection.reason() == Reason.INACCESSIBLE);
+            consumer.notifyCancelled(
+                    rejection.message(), rejection.reason() == Reason.INACCESSIBLE);
             dispatcher.markForFlush(consumer.outbox);
         }
         gets.failAll(rejection);

@@ -53,7 +53,8 @@ public interface LeaderSession {
 
     /// Checks whether the queue may be deleted under these conditions, without changing it. `done`
     /// receives the number of ready messages, or the rejection.
-    void checkDelete(QueueView queue, boolean ifUnused, boolean ifEmpty, Consumer<CountOutcome> done);
+    void checkDelete(
+            QueueView queue, boolean ifUnused, boolean ifEmpty, Consumer<CountOutcome> done);
 
     /// Commits a transaction's step in this raft group.
     ///

@@ -40,7 +40,11 @@ public final class LocalQueueSession implements LeaderSession {
         this(ingress, dispatcher, executor, false);
     }
 
-    private LocalQueueSession(QueueIngress ingress, QueueDispatcher dispatcher, Executor executor, boolean exactSettlements) {
+    private LocalQueueSession(
+            QueueIngress ingress,
+            QueueDispatcher dispatcher,
+            Executor executor,
+            boolean exactSettlements) {
         this.ingress = ingress;
         this.dispatcher = dispatcher;
         this.executor = executor;
@@ -50,7 +54,8 @@ public final class LocalQueueSession implements LeaderSession {
 
     /// Creates a session for a client that can outlive this leader and settles only messages that
     /// it has received.
-    public static LocalQueueSession resumable(QueueIngress ingress, QueueDispatcher dispatcher, Executor executor) {
+    public static LocalQueueSession resumable(
+            QueueIngress ingress, QueueDispatcher dispatcher, Executor executor) {
         return new LocalQueueSession(ingress, dispatcher, executor, true);
     }
 
@@ -66,7 +71,10 @@ public final class LocalQueueSession implements LeaderSession {
     /// Like [#consume], for a consumer that was subscribed before. It keeps its unacked messages,
     /// unless they were redelivered to another consumer.
     public QueueConsumer resume(
-            QueueView queue, ConsumerSpec spec, DeliveryListener listener, ResumeState resumeState) {
+            QueueView queue,
+            ConsumerSpec spec,
+            DeliveryListener listener,
+            ResumeState resumeState) {
         ConsumerHandle handle =
                 new ConsumerHandle(dispatcher, queue, spec, listener, outbox, resumeState);
         handle.start();
@@ -77,7 +85,8 @@ public final class LocalQueueSession implements LeaderSession {
     ///
     /// @param ranges pairs of first and last sequence
     /// @param previous an earlier session on this node that may own them, or `null`
-    public void restoreUnacked(QueueView queue, long[] ranges, @Nullable LocalQueueSession previous) {
+    public void restoreUnacked(
+            QueueView queue, long[] ranges, @Nullable LocalQueueSession previous) {
         BasicGetOwner previousOwner = previous == null ? null : previous.getOwner;
         dispatcher.requestResume(
                 () -> {
@@ -105,7 +114,9 @@ public final class LocalQueueSession implements LeaderSession {
         request(
                 queue,
                 target -> target.get(getOwner, autoAck, done),
-                rejection -> done.accept(new GetOutcome.Failed(rejection.reason(), rejection.message())));
+                rejection ->
+                        done.accept(
+                                new GetOutcome.Failed(rejection.reason(), rejection.message())));
     }
 
     @Override
@@ -143,7 +154,9 @@ public final class LocalQueueSession implements LeaderSession {
                     outbox.add(() -> done.accept(outcome));
                 },
                 rejection ->
-                        done.accept(new CountOutcome.Rejected(rejection.reason(), rejection.message())));
+                        done.accept(
+                                new CountOutcome.Rejected(
+                                        rejection.reason(), rejection.message())));
     }
 
     @Override
@@ -158,7 +171,8 @@ public final class LocalQueueSession implements LeaderSession {
                 rejection -> onRejected(rejection, () -> done.accept(QueueStats.NONE), failed));
     }
 
-    private static void onRejected(Rejected rejection, Runnable onNotFound, Consumer<Rejected> failed) {
+    private static void onRejected(
+            Rejected rejection, Runnable onNotFound, Consumer<Rejected> failed) {
         if (rejection.reason() == Reason.NOT_FOUND) {
             onNotFound.run();
         } else {
@@ -182,7 +196,9 @@ public final class LocalQueueSession implements LeaderSession {
                     outbox.add(() -> done.accept(outcome));
                 },
                 rejection ->
-                        done.accept(new CountOutcome.Rejected(rejection.reason(), rejection.message())));
+                        done.accept(
+                                new CountOutcome.Rejected(
+                                        rejection.reason(), rejection.message())));
     }
 
     @Override
@@ -201,13 +217,22 @@ public final class LocalQueueSession implements LeaderSession {
             Durability durability,
             @Nullable Numbered numbered,
             Consumer<CommitResult> done) {
-        new QueueCommitStep(dispatcher, ingress, getOwner, messages, settles, durability, numbered, done)
+        new QueueCommitStep(
+                        dispatcher,
+                        ingress,
+                        getOwner,
+                        messages,
+                        settles,
+                        durability,
+                        numbered,
+                        done)
                 .start();
     }
 
     /// Runs `work` on the dispatcher. Reports a rejection on the event loop instead if the queue no
     /// longer exists or has no leader.
-    private void request(QueueView queue, Consumer<AbstractLeaderQueue> work, Consumer<Rejected> rejection) {
+    private void request(
+            QueueView queue, Consumer<AbstractLeaderQueue> work, Consumer<Rejected> rejection) {
         dispatcher.request(
                 () -> {
                     if (outbox.isClosed()) {

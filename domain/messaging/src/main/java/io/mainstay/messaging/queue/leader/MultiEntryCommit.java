@@ -2,8 +2,8 @@ package io.mainstay.messaging.queue.leader;
 
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.Proposal;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
@@ -88,7 +88,9 @@ final class MultiEntryCommit {
             Proposal proposal =
                     new Proposal(
                             durability,
-                            outcome -> dispatcher.request(() -> onPartCompleted(outcome), this::onLeadershipLost),
+                            outcome ->
+                                    dispatcher.request(
+                                            () -> onPartCompleted(outcome), this::onLeadershipLost),
                             Proposal.MAX_BYTES);
             while (addNext(proposal)) {
                 // Fill the proposal until it is full or nothing remains.
@@ -201,7 +203,9 @@ final class MultiEntryCommit {
         ingress.proposeControl(
                 numbered == null || failure != null ? List.of(last) : List.of(numbered, last),
                 durability,
-                outcome -> dispatcher.request(() -> complete(toResult(outcome)), this::onLeadershipLost));
+                outcome ->
+                        dispatcher.request(
+                                () -> complete(toResult(outcome)), this::onLeadershipLost));
     }
 
     private void complete(CommitResult result) {

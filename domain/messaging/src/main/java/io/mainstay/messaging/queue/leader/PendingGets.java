@@ -68,7 +68,8 @@ final class PendingGets {
         waiting.removeIf(
                 get -> {
                     if (!get.awaitingPublishes && !get.publishesApplied) {
-                        get.awaitingPublishes = dispatcher.awaitPendingPublishes(() -> onPublishesApplied(get));
+                        get.awaitingPublishes =
+                                dispatcher.awaitPendingPublishes(() -> onPublishesApplied(get));
                     }
                     if (!get.awaitingPublishes) {
                         onEmptyResponse.run();
@@ -98,7 +99,11 @@ final class PendingGets {
     }
 
     void failAll(TopologyOutcome.Rejected rejection) {
-        waiting.forEach(get -> respondAndFlush(get, new GetOutcome.Failed(rejection.reason(), rejection.message())));
+        waiting.forEach(
+                get ->
+                        respondAndFlush(
+                                get,
+                                new GetOutcome.Failed(rejection.reason(), rejection.message())));
         waiting.clear();
     }
 }

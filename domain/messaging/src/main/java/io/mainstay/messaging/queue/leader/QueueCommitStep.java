@@ -1,8 +1,8 @@
 package io.mainstay.messaging.queue.leader;
 
 import io.mainstay.kernel.group.Durability;
-import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.Proposal;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.Transaction.PendingSettlement;
 import io.mainstay.messaging.queue.command.QueueCommand;
@@ -86,7 +86,8 @@ final class QueueCommitStep {
                 deferred.add(item);
             } else if (queue.takeForTransaction(ownerOf(item), item.sequence())) {
                 acked.add(new AckedMessage(queue, item.sequence()));
-                acks.computeIfAbsent(item.queue().id(), id -> new PendingSettlements()).add(item.sequence());
+                acks.computeIfAbsent(item.queue().id(), id -> new PendingSettlements())
+                        .add(item.sequence());
             }
         }
         List<QueueCommand> commands = new ArrayList<>();
@@ -141,7 +142,9 @@ final class QueueCommitStep {
                                             ? CommitResult.REJECTED
                                             : CommitResult.DONE;
             case ProposalOutcome.Rejected(ProposalOutcome.Reason reason, String _) ->
-                    reason == ProposalOutcome.Reason.DISK_FULL ? CommitResult.FAILED : CommitResult.NOT_LEADER;
+                    reason == ProposalOutcome.Reason.DISK_FULL
+                            ? CommitResult.FAILED
+                            : CommitResult.NOT_LEADER;
             case ProposalOutcome.Unknown _ -> CommitResult.NOT_LEADER;
             case ProposalOutcome.Accepted _ -> CommitResult.FAILED;
         };

@@ -41,7 +41,11 @@ final class QueueConsumerState extends DeliveryOwner {
     /// See [#onDeliveryLost].
     private final LongHashSet lostDeliveries = new LongHashSet();
 
-    QueueConsumerState(ConsumerHandle handle, ConsumerSpec spec, DeliveryListener listener, SessionOutbox outbox) {
+    QueueConsumerState(
+            ConsumerHandle handle,
+            ConsumerSpec spec,
+            DeliveryListener listener,
+            SessionOutbox outbox) {
         super(outbox);
         this.handle = handle;
         this.spec = spec;
@@ -143,7 +147,10 @@ final class QueueConsumerState extends DeliveryOwner {
 
     /// @param unavailable whether the queue may get a leader again, on this node or another
     void notifyCancelled(String reason, boolean unavailable) {
-        outbox.add(unavailable ? () -> listener.onQueueUnavailable(handle, reason) : () -> listener.onCancelled(handle, reason));
+        outbox.add(
+                unavailable
+                        ? () -> listener.onQueueUnavailable(handle, reason)
+                        : () -> listener.onCancelled(handle, reason));
     }
 
     @Override

@@ -17,10 +17,10 @@ import io.mainstay.messaging.queue.delay.DelayedExchangeContext;
 import io.mainstay.messaging.queue.delay.DelayedExchangeManager;
 import io.mainstay.messaging.queue.flow.ThrottledQueues;
 import io.mainstay.messaging.queue.state.DelayedExchangeState;
-import io.mainstay.messaging.queue.state.QueueStateListener;
 import io.mainstay.messaging.queue.state.QueueMachine;
 import io.mainstay.messaging.queue.state.QueueMemory;
 import io.mainstay.messaging.queue.state.QueueState;
+import io.mainstay.messaging.queue.state.QueueStateListener;
 import io.mainstay.messaging.queue.state.RejectedMessage;
 
 import org.jspecify.annotations.Nullable;
@@ -159,7 +159,8 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         proposeControl(List.of(command), Durability.QUORUM_FSYNC, done);
     }
 
-    void proposeControl(List<QueueCommand> commands, Durability durability, Consumer<ProposalOutcome> done) {
+    void proposeControl(
+            List<QueueCommand> commands, Durability durability, Consumer<ProposalOutcome> done) {
         context.proposeControl(group.id(), commands, durability, done);
     }
 
@@ -357,7 +358,8 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
             schedule();
         }
         inbox.rejectOverdue(
-                monotonicMs(), () -> group.isPermanentlyFenced() || context.hasRemoteLeader(group.id()));
+                monotonicMs(),
+                () -> group.isPermanentlyFenced() || context.hasRemoteLeader(group.id()));
         streamReplicas.tick(monotonicMs());
         return hasRequests || timers.isDue(now + IDLE_TICK_MS);
     }
@@ -378,7 +380,9 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         inbox.onLeadershipGained();
         logWriter.onLeadershipGained();
         int epoch = ++leadershipEpoch;
-        recovering = context.awaitUnackedRecovery(group.id(), () -> submit(() -> onRecoveryCompleted(epoch)));
+        recovering =
+                context.awaitUnackedRecovery(
+                        group.id(), () -> submit(() -> onRecoveryCompleted(epoch)));
         Collection<QueueView> known = context.queuesOf(group.id());
         queues.clear();
         delayedExchanges.onLeadershipLost();

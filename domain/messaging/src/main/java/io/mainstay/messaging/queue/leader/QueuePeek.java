@@ -30,7 +30,11 @@ final class QueuePeek {
     private record ReadRequest(PeekedEntry message, long[] chunks) {}
 
     /// @param done runs on the event loop of `outbox`
-    QueuePeek(QueueDispatcher dispatcher, AbstractLeaderQueue queue, SessionOutbox outbox, Consumer<List<Delivery>> done) {
+    QueuePeek(
+            QueueDispatcher dispatcher,
+            AbstractLeaderQueue queue,
+            SessionOutbox outbox,
+            Consumer<List<Delivery>> done) {
         this.dispatcher = dispatcher;
         this.queue = queue;
         this.outbox = outbox;
@@ -41,7 +45,11 @@ final class QueuePeek {
     void start(int max, long maxBytes) {
         List<ReadRequest> requests =
                 queue.peek(max, maxBytes).stream()
-                        .map(item -> new ReadRequest(item, dispatcher.messageLoader().chunksOf(item.entry)))
+                        .map(
+                                item ->
+                                        new ReadRequest(
+                                                item,
+                                                dispatcher.messageLoader().chunksOf(item.entry)))
                         .toList();
         if (requests.isEmpty()) {
             outbox.add(() -> done.accept(List.of()));
@@ -57,8 +65,10 @@ final class QueuePeek {
             try {
                 PeekedEntry peeked = item.message;
                 StoredMessage message =
-                        new StoredMessage(dispatcher.messageLoader().load(peeked.entry, item.chunks));
-                found.add(new Delivery(peeked.sequence, peeked.redelivered, peeked.returns, message));
+                        new StoredMessage(
+                                dispatcher.messageLoader().load(peeked.entry, item.chunks));
+                found.add(
+                        new Delivery(peeked.sequence, peeked.redelivered, peeked.returns, message));
             } catch (IOException | RuntimeException e) {
                 LOG.info(
                         "Queue '{}' in vhost '{}': cannot peek at message {}, which was removed or is unreadable: {}",

@@ -101,7 +101,8 @@ final class QueueReadAhead {
                     case HIGH -> HIGH_PRESSURE_DIVISOR;
                     case CRITICAL -> CRITICAL_PRESSURE_DIVISOR;
                 };
-        List<Long> upcoming = queue.upcoming(READ_AHEAD_MESSAGES / divisor, READ_AHEAD_BYTES / divisor);
+        List<Long> upcoming =
+                queue.upcoming(READ_AHEAD_MESSAGES / divisor, READ_AHEAD_BYTES / divisor);
         Set<Long> next = new HashSet<>(upcoming);
         for (long kept : List.copyOf(fetched.keySet())) {
             if (!next.contains(kept)) {

@@ -75,7 +75,9 @@ final class ReadyMessages {
 
     private Cursor createCursor(int priority, boolean takenOver) {
         PriorityLevel level = state.levelOf(MessageSequence.of(priority, 0));
-        Cursor cursor = new Cursor(priority, level, takenOver ? Math.min(level.reserved(), level.tail()) : 0);
+        Cursor cursor =
+                new Cursor(
+                        priority, level, takenOver ? Math.min(level.reserved(), level.tail()) : 0);
         cursors.put(priority, cursor);
         if (takenOver) {
             cursor.next = level.floor();

@@ -10,8 +10,8 @@ import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.queue.command.QueueCommand;
-import io.mainstay.messaging.queue.state.QueueEntry;
 import io.mainstay.messaging.queue.state.PriorityLevel;
+import io.mainstay.messaging.queue.state.QueueEntry;
 import io.mainstay.messaging.queue.state.QueueState;
 import io.mainstay.messaging.queue.state.RejectedMessage;
 
@@ -144,7 +144,9 @@ class StreamQueue extends AbstractLeaderQueue {
     /// Returns the read-ahead limit for one reader.
     long readAheadBytes() {
         return Math.clamp(
-                READ_AHEAD_BYTES / Math.max(1, readers.size()), MIN_READ_AHEAD_BYTES, MAX_READ_AHEAD_BYTES);
+                READ_AHEAD_BYTES / Math.max(1, readers.size()),
+                MIN_READ_AHEAD_BYTES,
+                MAX_READ_AHEAD_BYTES);
     }
 
     /// Runs `work` on a reader thread once a slot is free. [#onReadCompleted] must be called
@@ -228,7 +230,8 @@ class StreamQueue extends AbstractLeaderQueue {
     /// A cancelled consumer needs no state here: its unacked deliveries do not affect other
     /// consumers.
     @Override
-    TopologyOutcome.@Nullable Rejected resumeConsumer(QueueConsumerState consumer, ResumeState resume) {
+    TopologyOutcome.@Nullable Rejected resumeConsumer(
+            QueueConsumerState consumer, ResumeState resume) {
         QueueConsumerState previous = resume.previousState();
         if (previous != null) {
             removeConsumer(previous, () -> {});
@@ -372,7 +375,8 @@ class StreamQueue extends AbstractLeaderQueue {
     @Override
     void shutDown(TopologyOutcome.Rejected rejection) {
         for (StreamReader reader : readers.values()) {
-            reader.consumer.notifyCancelled(rejection.message(), rejection.reason() == Reason.INACCESSIBLE);
+            reader.consumer.notifyCancelled(
+                    rejection.message(), rejection.reason() == Reason.INACCESSIBLE);
             dispatcher.markForFlush(reader.consumer.outbox);
         }
         runQueue.clear();

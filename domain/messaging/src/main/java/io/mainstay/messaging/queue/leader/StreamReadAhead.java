@@ -1,9 +1,9 @@
 package io.mainstay.messaging.queue.leader;
 
 import io.mainstay.messaging.message.StoredMessage;
-import io.mainstay.messaging.queue.state.QueueEntry;
 import io.mainstay.messaging.queue.state.EntryBlock;
 import io.mainstay.messaging.queue.state.PriorityLevel;
+import io.mainstay.messaging.queue.state.QueueEntry;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,7 +51,9 @@ final class StreamReadAhead {
     ///     can locate its chunks
     /// @param failure the error that ended the read
     private record ReadResult(
-            List<StoredMessage> messages, @Nullable QueueEntry large, @Nullable Exception failure) {}
+            List<StoredMessage> messages,
+            @Nullable QueueEntry large,
+            @Nullable Exception failure) {}
 
     StreamReadAhead(QueueDispatcher dispatcher, StreamQueue queue, StreamReader reader) {
         this.dispatcher = dispatcher;

@@ -20,7 +20,8 @@ final class StreamReader {
     /// The next offset to deliver, unless retention removes it first.
     private long next;
 
-    StreamReader(QueueDispatcher dispatcher, StreamQueue queue, QueueConsumerState consumer, long next) {
+    StreamReader(
+            QueueDispatcher dispatcher, StreamQueue queue, QueueConsumerState consumer, long next) {
         this.consumer = consumer;
         this.next = next;
         consumer.nextOffset = next;

@@ -70,7 +70,11 @@ final class StreamReplicaManager {
         final long deadlineMs;
         volatile boolean retry;
 
-        CatchUpWait(Runnable onCaughtUp, @Nullable Runnable onNoLeader, Runnable onTimeout, long deadlineMs) {
+        CatchUpWait(
+                Runnable onCaughtUp,
+                @Nullable Runnable onNoLeader,
+                Runnable onTimeout,
+                long deadlineMs) {
             this.onCaughtUp = onCaughtUp;
             this.onNoLeader = onNoLeader;
             this.onTimeout = onTimeout;
@@ -96,7 +100,8 @@ final class StreamReplicaManager {
             return;
         }
         // These offsets do not depend on the latest message, so they work without a leader.
-        boolean independentOfTail = from instanceof StreamOffset.First || from instanceof StreamOffset.At;
+        boolean independentOfTail =
+                from instanceof StreamOffset.First || from instanceof StreamOffset.At;
         awaitCaughtUp(start, independentOfTail ? start : null, redirect);
     }
 
@@ -198,8 +203,14 @@ final class StreamReplicaManager {
     // --- replica lag ----------------------------------------------------------------------------
 
     /// See [CatchUpWait].
-    private void awaitCaughtUp(Runnable onCaughtUp, @Nullable Runnable onNoLeader, Runnable onTimeout) {
-        CatchUpWait catchUp = new CatchUpWait(onCaughtUp, onNoLeader, onTimeout, dispatcher.monotonicMs() + CATCH_UP_TIMEOUT_MS);
+    private void awaitCaughtUp(
+            Runnable onCaughtUp, @Nullable Runnable onNoLeader, Runnable onTimeout) {
+        CatchUpWait catchUp =
+                new CatchUpWait(
+                        onCaughtUp,
+                        onNoLeader,
+                        onTimeout,
+                        dispatcher.monotonicMs() + CATCH_UP_TIMEOUT_MS);
         waits.add(catchUp);
         requestReadIndex(catchUp);
     }
@@ -244,7 +255,9 @@ final class StreamReplicaManager {
                 redirectConsumers();
                 dispatcher.flushOutboxes();
             }
-        } else if ((hasConsumers || lagging) && !checkingLag && nowMs - lagCheckedAtMs >= LAG_CHECK_INTERVAL_MS) {
+        } else if ((hasConsumers || lagging)
+                && !checkingLag
+                && nowMs - lagCheckedAtMs >= LAG_CHECK_INTERVAL_MS) {
             lagCheckedAtMs = nowMs;
             checkingLag = true;
             // Without a leader, no other node could deliver more, so the check passes.

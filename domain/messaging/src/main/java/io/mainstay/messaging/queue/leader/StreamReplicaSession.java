@@ -25,7 +25,8 @@ public final class StreamReplicaSession {
     /// [rejected][DeliveryListener#onRejected] as for an inaccessible queue, or gets
     /// [DeliveryListener#onQueueUnavailable]. The caller should then subscribe on the leader.
     public QueueConsumer read(QueueView stream, ConsumerSpec spec, DeliveryListener listener) {
-        ConsumerHandle handle = ConsumerHandle.forStreamReplica(dispatcher, stream, spec, listener, outbox);
+        ConsumerHandle handle =
+                ConsumerHandle.forStreamReplica(dispatcher, stream, spec, listener, outbox);
         handle.start();
         return handle;
     }

@@ -24,7 +24,8 @@ final class CommitSequencer {
     private long number = 1;
 
     /// A transaction's step in this group.
-    record Step(List<TargetedMessage> messages, List<PendingSettlement> settles, Durability level) {}
+    record Step(
+            List<TargetedMessage> messages, List<PendingSettlement> settles, Durability level) {}
 
     private record PendingCommit(Step step, Consumer<CommitResult> done) {}
 
@@ -39,7 +40,8 @@ final class CommitSequencer {
     /// @param idGenerator supplies sender ids; see [Numbered]
     /// @param onSettled runs on the session's event loop for each delivery that is no longer
     ///     unacked
-    CommitSequencer(Transport transport, LongSupplier idGenerator, Consumer<PendingSettlement> onSettled) {
+    CommitSequencer(
+            Transport transport, LongSupplier idGenerator, Consumer<PendingSettlement> onSettled) {
         this.transport = transport;
         this.idGenerator = idGenerator;
         this.onSettled = onSettled;
@@ -61,7 +63,8 @@ final class CommitSequencer {
 
     /// Only one thread sends at a time.
     private void send(PendingCommit commit) {
-        transport.send(commit.step, new Numbered(sender, number), result -> onResult(commit, result));
+        transport.send(
+                commit.step, new Numbered(sender, number), result -> onResult(commit, result));
     }
 
     private void onResult(PendingCommit commit, CommitResult result) {

@@ -74,7 +74,8 @@ final class FailoverConsumer implements QueueConsumer, DeliveryListener {
                                 queue,
                                 spec,
                                 this,
-                                new RemoteConsumer.PriorState(unacked.toClientUnacked(), resumePoint, cancelled))
+                                new RemoteConsumer.PriorState(
+                                        unacked.toClientUnacked(), resumePoint, cancelled))
                         : next.consumeOnLeader(queue, spec, this, null);
     }
 
@@ -102,7 +103,8 @@ final class FailoverConsumer implements QueueConsumer, DeliveryListener {
 
     @Override
     public void onRejected(QueueConsumer from, Reason reason, String message) {
-        if (from != delegate || !failedOver && reason == Reason.INACCESSIBLE && owner.tryFailOver(this)) {
+        if (from != delegate
+                || !failedOver && reason == Reason.INACCESSIBLE && owner.tryFailOver(this)) {
             return;
         }
         owner.release(this);

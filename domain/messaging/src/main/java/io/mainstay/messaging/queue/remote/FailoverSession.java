@@ -103,7 +103,8 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
             RemoteQueueSession created = new RemoteQueueSession(manager, group, executor);
             remote = created;
             next = created;
-            unackedGets.forEach((queue, unacked) -> created.adoptUnacked(queue, unacked.toClientUnacked()));
+            unackedGets.forEach(
+                    (queue, unacked) -> created.adoptUnacked(queue, unacked.toClientUnacked()));
             unackedGets.clear();
             consumers.forEach(consumer -> consumer.failOverTo(created));
             consumers.clear();
@@ -157,7 +158,11 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
         registerForFailover();
         FailoverConsumer consumer =
                 new FailoverConsumer(
-                        this, wrapper -> local.consume(queue, spec, wrapper), queue, spec, listener);
+                        this,
+                        wrapper -> local.consume(queue, spec, wrapper),
+                        queue,
+                        spec,
+                        listener);
         consumers.add(consumer);
         return consumer;
     }
@@ -193,7 +198,9 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
         }
         if (outcome instanceof GetOutcome.Fetched(Delivery delivery, long _) && !autoAck) {
             registerForFailover();
-            unackedGets.computeIfAbsent(queue.id(), id -> new InOrderUnacked()).add(delivery.sequence());
+            unackedGets
+                    .computeIfAbsent(queue.id(), id -> new InOrderUnacked())
+                    .add(delivery.sequence());
         }
         done.accept(outcome);
     }
@@ -226,12 +233,14 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
                         max,
                         maxBytes,
                         done,
-                        withFailover(failed, next -> next.peek(queue, max, maxBytes, done, failed)));
+                        withFailover(
+                                failed, next -> next.peek(queue, max, maxBytes, done, failed)));
     }
 
     /// Retries on the remote session if the request was rejected because this node is not the
     /// leader.
-    private Consumer<Rejected> withFailover(Consumer<Rejected> failed, Consumer<RemoteQueueSession> retry) {
+    private Consumer<Rejected> withFailover(
+            Consumer<Rejected> failed, Consumer<RemoteQueueSession> retry) {
         if (remote != null) {
             return failed;
         }
@@ -267,7 +276,11 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
 
     @Override
     public void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected> failed) {
-        delegate().inspect(queue, done, withFailover(failed, next -> next.inspect(queue, done, failed)));
+        delegate()
+                .inspect(
+                        queue,
+                        done,
+                        withFailover(failed, next -> next.inspect(queue, done, failed)));
     }
 
     @Override
@@ -278,7 +291,8 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
                         queue,
                         ifUnused,
                         ifEmpty,
-                        withCountFailover(done, next -> next.checkDelete(queue, ifUnused, ifEmpty, done)));
+                        withCountFailover(
+                                done, next -> next.checkDelete(queue, ifUnused, ifEmpty, done)));
     }
 
     /// A single node has no next leader to retry on, so its commits need no numbers.
@@ -298,7 +312,8 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
     }
 
     /// A commit that is in flight during a leader change is retried on the new leader.
-    private void send(CommitSequencer.Step step, Numbered numbered, Consumer<CommitResult> onResult) {
+    private void send(
+            CommitSequencer.Step step, Numbered numbered, Consumer<CommitResult> onResult) {
         if (closed) {
             execute(() -> onResult.accept(CommitResult.FAILED));
             return;
@@ -317,7 +332,8 @@ final class FailoverSession implements LeaderSession, FailoverConsumer.Owner {
                         execute(
                                 () ->
                                         onResult.accept(
-                                                result == CommitResult.NOT_LEADER && (closed || !tryFailOver())
+                                                result == CommitResult.NOT_LEADER
+                                                                && (closed || !tryFailOver())
                                                         ? CommitResult.FAILED
                                                         : result)));
     }

@@ -45,7 +45,10 @@ final class FrameSplitter {
     /// Returns the payload that this frame completes, or `null`. Pass only the frames of one node,
     /// in order.
     @Nullable SessionPayload reassemble(ByteBuffer frame) {
-        Check.that(frame.remaining() >= HEADER_BYTES, "Queue session frame is shorter than its header: %d bytes", frame.remaining());
+        Check.that(
+                frame.remaining() >= HEADER_BYTES,
+                "Queue session frame is shorter than its header: %d bytes",
+                frame.remaining());
         long session = frame.getLong();
         boolean last = frame.get() == 1;
         ByteArrayOutputStream buffer = partial.get(session);

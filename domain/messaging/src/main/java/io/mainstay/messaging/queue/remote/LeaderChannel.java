@@ -33,7 +33,8 @@ final class LeaderChannel {
     private static final int MAX_PREVIOUS_SESSIONS = 15;
 
     /// Channels are processed in creation order.
-    static final Comparator<LeaderChannel> CREATION_ORDER = Comparator.comparingLong(channel -> channel.number);
+    static final Comparator<LeaderChannel> CREATION_ORDER =
+            Comparator.comparingLong(channel -> channel.number);
 
     final int group;
     private final long number;
@@ -61,7 +62,11 @@ final class LeaderChannel {
     private boolean closed;
 
     private record Call(
-            SessionRequest request, Consumer<SessionResponse.CallResponse> onResponse, Runnable onNoResponse, boolean retriable, long sinceMs) {}
+            SessionRequest request,
+            Consumer<SessionResponse.CallResponse> onResponse,
+            Runnable onNoResponse,
+            boolean retriable,
+            long sinceMs) {}
 
     /// Receives the channel's events and the responses that belong to no call. Runs on the
     /// executor.
@@ -108,17 +113,26 @@ final class LeaderChannel {
     ///
     /// @param request builds the request from the call number
     /// @param onNoResponse runs instead of `onResponse` if no response arrives
-    void call(LongFunction<SessionRequest> request, Consumer<SessionResponse.CallResponse> onResponse, Runnable onNoResponse) {
+    void call(
+            LongFunction<SessionRequest> request,
+            Consumer<SessionResponse.CallResponse> onResponse,
+            Runnable onNoResponse) {
         call(request, onResponse, onNoResponse, true);
     }
 
     /// Like [#call], for a request that is meaningless to the next leader and is not retried.
-    void callOnce(LongFunction<SessionRequest> request, Consumer<SessionResponse.CallResponse> onResponse, Runnable onNoResponse) {
+    void callOnce(
+            LongFunction<SessionRequest> request,
+            Consumer<SessionResponse.CallResponse> onResponse,
+            Runnable onNoResponse) {
         call(request, onResponse, onNoResponse, false);
     }
 
     private synchronized void call(
-            LongFunction<SessionRequest> request, Consumer<SessionResponse.CallResponse> onResponse, Runnable onNoResponse, boolean retriable) {
+            LongFunction<SessionRequest> request,
+            Consumer<SessionResponse.CallResponse> onResponse,
+            Runnable onNoResponse,
+            boolean retriable) {
         long number = ++lastCall;
         SessionRequest built = request.apply(number);
         calls.put(number, new Call(built, onResponse, onNoResponse, retriable, manager.nowMs()));
@@ -168,7 +182,9 @@ final class LeaderChannel {
         id = manager.register(this);
         send(new SessionRequest.Open(group, previousSessions));
         previousSessions =
-                LongStream.concat(LongStream.of(previousSessions).limit(MAX_PREVIOUS_SESSIONS), LongStream.of(id))
+                LongStream.concat(
+                                LongStream.of(previousSessions).limit(MAX_PREVIOUS_SESSIONS),
+                                LongStream.of(id))
                         .toArray();
         listener.onOpened();
         send(new SessionRequest.Ready());
@@ -256,8 +272,11 @@ final class LeaderChannel {
     private void handle(SessionResponse response) {
         switch (response) {
             // The leader is about to report this for the whole session.
-            case SessionResponse.Rejected rejected when rejected.reason() == Reason.INACCESSIBLE -> onDisconnected();
-            case SessionResponse.NotSubscribed rejected when rejected.reason() == Reason.INACCESSIBLE -> onDisconnected();
+            case SessionResponse.Rejected rejected when rejected.reason() == Reason.INACCESSIBLE ->
+                    onDisconnected();
+            case SessionResponse.NotSubscribed rejected
+                    when rejected.reason() == Reason.INACCESSIBLE ->
+                    onDisconnected();
             case SessionResponse.CallResponse callResponse -> {
                 Call call = removeCall(callResponse.call());
                 if (call != null) {

@@ -2,9 +2,9 @@ package io.mainstay.messaging.queue.remote;
 
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.ProposalOutcome.Reason;
-import io.mainstay.kernel.group.Proposal;
 import io.mainstay.messaging.queue.ingress.QueueCommandLog;
 import io.mainstay.messaging.queue.state.PublishReply;
 
@@ -221,7 +221,8 @@ final class RemoteCommandLog implements QueueCommandLog, LeaderChannel.Listener 
             sender = manager.nextId();
             lastNumber = 0;
         }
-        expired.forEach(item -> item.proposal.completion().onComplete(leaderlessOutcome(item.proposal)));
+        expired.forEach(
+                item -> item.proposal.completion().onComplete(leaderlessOutcome(item.proposal)));
     }
 
     /// Queues of an in-memory group are lost with their node, so messages for them are dropped and
@@ -231,6 +232,7 @@ final class RemoteCommandLog implements QueueCommandLog, LeaderChannel.Listener 
             return new ProposalOutcome.Applied(
                     -1, Collections.nCopies(proposal.count(), PublishReply.STORED));
         }
-        return new ProposalOutcome.Unknown("timed out waiting for a leader of the queue's raft group");
+        return new ProposalOutcome.Unknown(
+                "timed out waiting for a leader of the queue's raft group");
     }
 }

@@ -13,10 +13,12 @@ import java.util.function.LongSupplier;
 /// Sends transactions to the remote leader of a raft group.
 ///
 /// @param revision supplies this node's topology revision
-record RemoteCommitSender(LeaderChannel channel, LongSupplier revision) implements CommitSequencer.Transport {
+record RemoteCommitSender(LeaderChannel channel, LongSupplier revision)
+        implements CommitSequencer.Transport {
 
     @Override
-    public void send(CommitSequencer.Step step, Numbered numbered, Consumer<CommitResult> onResult) {
+    public void send(
+            CommitSequencer.Step step, Numbered numbered, Consumer<CommitResult> onResult) {
         channel.call(
                 call ->
                         new SessionRequest.Commit(
@@ -25,7 +27,10 @@ record RemoteCommitSender(LeaderChannel channel, LongSupplier revision) implemen
                                 numbered.number(),
                                 step.level(),
                                 step.messages().stream()
-                                        .map(item -> new SessionRequest.Published(item.message(), item.targets()))
+                                        .map(
+                                                item ->
+                                                        new SessionRequest.Published(
+                                                                item.message(), item.targets()))
                                         .toList(),
                                 step.settles().stream().map(RemoteCommitSender::toRequest).toList(),
                                 revision.getAsLong()),
@@ -42,8 +47,10 @@ record RemoteCommitSender(LeaderChannel channel, LongSupplier revision) implemen
     }
 
     private static SessionRequest.Settled toRequest(PendingSettlement item) {
-        long consumer = unwrap(item.consumer()) instanceof RemoteConsumer remote ? remote.number() : 0;
-        return new SessionRequest.Settled(item.queue().id(), consumer, item.sequence(), item.settlement());
+        long consumer =
+                unwrap(item.consumer()) instanceof RemoteConsumer remote ? remote.number() : 0;
+        return new SessionRequest.Settled(
+                item.queue().id(), consumer, item.sequence(), item.settlement());
     }
 
     /// Returns the consumer that the leader knows, for a consumer that may have failed over.

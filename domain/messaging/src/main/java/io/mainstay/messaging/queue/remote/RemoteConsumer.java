@@ -112,7 +112,11 @@ final class RemoteConsumer implements QueueConsumer {
                         queue.id(),
                         isStreamConsumer() ? resumeSpec() : spec,
                         new SessionRequest.Resume(
-                                resumePoint, cancelled, waitingBytes, claimed, unacked.recentAckRanges())));
+                                resumePoint,
+                                cancelled,
+                                waitingBytes,
+                                claimed,
+                                unacked.recentAckRanges())));
     }
 
     private ConsumerSpec resumeSpec() {

@@ -16,10 +16,10 @@ import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.api.TopologyOutcome.Rejected;
 import io.mainstay.messaging.queue.ingress.QueueIngress.TargetedMessage;
 import io.mainstay.messaging.queue.leader.CommitResult;
-import io.mainstay.messaging.queue.leader.StreamReplicaSession;
-import io.mainstay.messaging.queue.leader.QueueDispatcher;
 import io.mainstay.messaging.queue.leader.LeaderSession;
+import io.mainstay.messaging.queue.leader.QueueDispatcher;
 import io.mainstay.messaging.queue.leader.QueueRejections;
+import io.mainstay.messaging.queue.leader.StreamReplicaSession;
 
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +38,8 @@ import java.util.stream.LongStream;
 /// A [LeaderSession] for a raft group whose leader is another node. After a failover, its consumers
 /// resume on the new leader with their unacked messages. Streams are read locally if this node has
 /// a replica.
-final class RemoteQueueSession implements LeaderSession, LeaderChannel.Listener, FailoverConsumer.Owner {
+final class RemoteQueueSession
+        implements LeaderSession, LeaderChannel.Listener, FailoverConsumer.Owner {
 
     private final RemoteSessionManager manager;
     private final LeaderChannel channel;
@@ -81,7 +82,8 @@ final class RemoteQueueSession implements LeaderSession, LeaderChannel.Listener,
 
     @Override
     public QueueConsumer consume(QueueView queue, ConsumerSpec spec, DeliveryListener listener) {
-        StreamReplicaSession local = queue.type() == QueueView.Type.STREAM ? replicaSession() : null;
+        StreamReplicaSession local =
+                queue.type() == QueueView.Type.STREAM ? replicaSession() : null;
         return local == null
                 ? consumeOnLeader(queue, spec, listener, null)
                 : new FailoverConsumer(
@@ -116,7 +118,8 @@ final class RemoteQueueSession implements LeaderSession, LeaderChannel.Listener,
             RemoteConsumer.@Nullable PriorState prior) {
         long number = lastConsumer.incrementAndGet();
         RemoteConsumer consumer =
-                new RemoteConsumer(channel, () -> forget(number), number, queue, spec, listener, prior);
+                new RemoteConsumer(
+                        channel, () -> forget(number), number, queue, spec, listener, prior);
         consumers.put(number, consumer);
         consumer.subscribe();
         return consumer;
@@ -149,17 +152,22 @@ final class RemoteQueueSession implements LeaderSession, LeaderChannel.Listener,
         call(
                 queue,
                 call -> new SessionRequest.Get(call, queue.id(), autoAck),
-                response -> done.accept(toGetOutcome(queue, autoAck, (SessionResponse.Got) response)),
-                rejected -> done.accept(new GetOutcome.Failed(rejected.reason(), rejected.message())));
+                response ->
+                        done.accept(toGetOutcome(queue, autoAck, (SessionResponse.Got) response)),
+                rejected ->
+                        done.accept(new GetOutcome.Failed(rejected.reason(), rejected.message())));
     }
 
-    private GetOutcome toGetOutcome(QueueView queue, boolean autoAck, SessionResponse.Got response) {
+    private GetOutcome toGetOutcome(
+            QueueView queue, boolean autoAck, SessionResponse.Got response) {
         Delivery delivery = response.delivery();
         if (delivery == null) {
             return new GetOutcome.Empty();
         }
         if (!autoAck) {
-            unackedGets.computeIfAbsent(queue.id(), id -> new ClientUnacked()).add(delivery.sequence());
+            unackedGets
+                    .computeIfAbsent(queue.id(), id -> new ClientUnacked())
+                    .add(delivery.sequence());
         }
         return new GetOutcome.Fetched(delivery, response.readyLeft());
     }
@@ -199,16 +207,24 @@ final class RemoteQueueSession implements LeaderSession, LeaderChannel.Listener,
     @Override
     public void checkDelete(
             QueueView queue, boolean ifUnused, boolean ifEmpty, Consumer<CountOutcome> done) {
-        callForCount(queue, call -> new SessionRequest.CheckDelete(call, queue.id(), ifUnused, ifEmpty), done);
+        callForCount(
+                queue,
+                call -> new SessionRequest.CheckDelete(call, queue.id(), ifUnused, ifEmpty),
+                done);
     }
 
-    private void callForCount(QueueView queue, LongFunction<SessionRequest> request, Consumer<CountOutcome> done) {
+    private void callForCount(
+            QueueView queue, LongFunction<SessionRequest> request, Consumer<CountOutcome> done) {
         call(
                 queue,
                 request,
-                response -> done.accept(new CountOutcome.Done(((SessionResponse.Counted) response).messages())),
+                response ->
+                        done.accept(
+                                new CountOutcome.Done(
+                                        ((SessionResponse.Counted) response).messages())),
                 rejected ->
-                        done.accept(new CountOutcome.Rejected(rejected.reason(), rejected.message())));
+                        done.accept(
+                                new CountOutcome.Rejected(rejected.reason(), rejected.message())));
     }
 
     @Override
@@ -228,10 +244,13 @@ final class RemoteQueueSession implements LeaderSession, LeaderChannel.Listener,
         channel.call(
                 request,
                 response -> {
-                    if (!(response instanceof SessionResponse.Rejected(long _, Reason reason, String message))) {
+                    if (!(response
+                            instanceof
+                            SessionResponse.Rejected(long _, Reason reason, String message))) {
                         done.accept(response);
                     } else if (reason != Reason.NOT_FOUND
-                            || !manager.retryIfQueueExists(queue.id(), () -> call(queue, request, done, rejected))) {
+                            || !manager.retryIfQueueExists(
+                                    queue.id(), () -> call(queue, request, done, rejected))) {
                         rejected.accept(
                                 message.isEmpty()
                                         ? QueueRejections.notFound(queue)
@@ -301,11 +320,14 @@ final class RemoteQueueSession implements LeaderSession, LeaderChannel.Listener,
         unackedGets.forEach(
                 (queue, unacked) -> {
                     if (!unacked.isEmpty()) {
-                        channel.send(new SessionRequest.RestoreUnacked(queue, unacked.unackedRanges()));
+                        channel.send(
+                                new SessionRequest.RestoreUnacked(queue, unacked.unackedRanges()));
                     }
                     long[] acknowledged = unacked.recentAckRanges();
                     if (acknowledged.length > 0) {
-                        channel.send(new SessionRequest.SettleGot(queue, Settlement.ACK, expandRanges(acknowledged)));
+                        channel.send(
+                                new SessionRequest.SettleGot(
+                                        queue, Settlement.ACK, expandRanges(acknowledged)));
                     }
                 });
     }
@@ -327,7 +349,8 @@ final class RemoteQueueSession implements LeaderSession, LeaderChannel.Listener,
                 RemoteConsumer rejected = consumers.get(number);
                 if (rejected != null
                         && (reason != Reason.NOT_FOUND
-                                || !manager.retryIfQueueExists(rejected.queue().id(), () -> subscribe(rejected)))) {
+                                || !manager.retryIfQueueExists(
+                                        rejected.queue().id(), () -> subscribe(rejected)))) {
                     consumers.remove(number);
                     rejected.onRejected(reason, message);
                 }
@@ -342,8 +365,11 @@ final class RemoteQueueSession implements LeaderSession, LeaderChannel.Listener,
             }
             case SessionResponse.TimedOut(long number, long sequence, long timeoutMs) ->
                     dispatch(number, consumer -> consumer.onAckTimeout(sequence, timeoutMs));
-            case SessionResponse.NotLeader _, SessionResponse.Proposed _, SessionResponse.CallResponse _ ->
-                    throw new Check.InvariantViolation("Unexpected response for a queue session: " + response);
+            case SessionResponse.NotLeader _,
+                    SessionResponse.Proposed _,
+                    SessionResponse.CallResponse _ ->
+                    throw new Check.InvariantViolation(
+                            "Unexpected response for a queue session: " + response);
         }
     }
 

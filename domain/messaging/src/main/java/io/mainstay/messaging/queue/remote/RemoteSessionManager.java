@@ -2,9 +2,9 @@ package io.mainstay.messaging.queue.remote;
 
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.messaging.queue.ingress.QueueCommandLog;
-import io.mainstay.messaging.queue.leader.QueueDispatcher;
 import io.mainstay.messaging.queue.leader.LeaderSession;
 import io.mainstay.messaging.queue.leader.LocalQueueSession;
+import io.mainstay.messaging.queue.leader.QueueDispatcher;
 import io.mainstay.messaging.queue.remote.FrameSplitter.SessionPayload;
 
 import org.jspecify.annotations.Nullable;
@@ -52,13 +52,15 @@ public final class RemoteSessionManager {
     private final Map<Integer, Set<FailoverSession>> failoverSessions = new ConcurrentHashMap<>();
 
     /// The channels that wait for a leader, and since when.
-    private final Map<LeaderChannel, Long> awaitingLeader = new ConcurrentSkipListMap<>(LeaderChannel.CREATION_ORDER);
+    private final Map<LeaderChannel, Long> awaitingLeader =
+            new ConcurrentSkipListMap<>(LeaderChannel.CREATION_ORDER);
 
     /// Tasks to retry on the next tick.
     private final Queue<Runnable> retries = new ConcurrentLinkedQueue<>();
 
     /// The node that last announced itself as leader, or responded as one, by raft group.
-    private final Map<Integer, QueueClusterView.Leader> announcedLeaders = new ConcurrentHashMap<>();
+    private final Map<Integer, QueueClusterView.Leader> announcedLeaders =
+            new ConcurrentHashMap<>();
 
     /// Disconnected nodes whose channels have not been notified yet.
     private final Set<Integer> disconnectedNodes = ConcurrentHashMap.newKeySet();
@@ -115,7 +117,9 @@ public final class RemoteSessionManager {
 
     /// Registers a session that has state to report to the next leader.
     void add(int group, FailoverSession session) {
-        failoverSessions.computeIfAbsent(group, id -> new ConcurrentSkipListSet<>(FailoverSession.CREATION_ORDER))
+        failoverSessions
+                .computeIfAbsent(
+                        group, id -> new ConcurrentSkipListSet<>(FailoverSession.CREATION_ORDER))
                 .add(session);
     }
 
@@ -144,7 +148,9 @@ public final class RemoteSessionManager {
         QueueClusterView.Leader known = cluster.leader(group);
         QueueClusterView.Leader announced = announcedLeaders.get(group);
         QueueClusterView.Leader newest =
-                known == null || announced != null && announced.term() >= known.term() ? announced : known;
+                known == null || announced != null && announced.term() >= known.term()
+                        ? announced
+                        : known;
         return newest != null && cluster.isReachable(newest.node()) ? newest : null;
     }
 
@@ -162,7 +168,8 @@ public final class RemoteSessionManager {
 
     /// Called when the node reports that it is not the group's leader.
     void onNotLeader(int group, int node) {
-        announcedLeaders.computeIfPresent(group, (id, leader) -> leader.node() == node ? null : leader);
+        announcedLeaders.computeIfPresent(
+                group, (id, leader) -> leader.node() == node ? null : leader);
     }
 
     /// Returns whether the group has a known, reachable leader.
@@ -174,7 +181,10 @@ public final class RemoteSessionManager {
         long id = nextId();
         openChannels.put(id, channel);
         awaitingLeader.remove(channel);
-        channelsByGroup.computeIfAbsent(channel.group, group -> new ConcurrentSkipListSet<>(LeaderChannel.CREATION_ORDER))
+        channelsByGroup
+                .computeIfAbsent(
+                        channel.group,
+                        group -> new ConcurrentSkipListSet<>(LeaderChannel.CREATION_ORDER))
                 .add(channel);
         return id;
     }
@@ -237,7 +247,10 @@ public final class RemoteSessionManager {
         awaitingLeader.forEach(
                 (channel, since) -> {
                     long cutoffMs =
-                            nowMs() - (GroupKind.SCRATCH.has(channel.group) ? NODE_LOST_TIMEOUT_MS : leaderTimeoutMs);
+                            nowMs()
+                                    - (GroupKind.SCRATCH.has(channel.group)
+                                            ? NODE_LOST_TIMEOUT_MS
+                                            : leaderTimeoutMs);
                     if (channel.isOpen()) {
                         awaitingLeader.remove(channel);
                         return;
@@ -257,7 +270,8 @@ public final class RemoteSessionManager {
 
     /// Receives a response frame. A node's frames must arrive in order, on one thread.
     public void onFrame(int node, ByteBuffer frame) {
-        SessionPayload payload = splitters.computeIfAbsent(node, id -> new FrameSplitter()).reassemble(frame);
+        SessionPayload payload =
+                splitters.computeIfAbsent(node, id -> new FrameSplitter()).reassemble(frame);
         LeaderChannel channel = payload == null ? null : openChannels.get(payload.session());
         if (payload != null && channel != null) {
             channel.onReceived(payload.session(), payload.bytes());
@@ -274,14 +288,20 @@ public final class RemoteSessionManager {
         disconnectChannels();
         int before = disconnectCounts.getOrDefault(node, 0);
         List<LeaderChannel> members = List.copyOf(channelsByGroup.getOrDefault(group, Set.of()));
-        List<FailoverSession> localSessions = List.copyOf(failoverSessions.getOrDefault(group, Set.of()));
+        List<FailoverSession> localSessions =
+                List.copyOf(failoverSessions.getOrDefault(group, Set.of()));
         AtomicInteger remaining = new AtomicInteger(members.size() + localSessions.size() + 1);
         Runnable ready =
                 () -> {
                     // Do not report ready after a disconnect, which may have lost requests. The
                     // leader announces itself again.
-                    if (remaining.decrementAndGet() == 0 && disconnectCounts.getOrDefault(node, 0) == before) {
-                        send(node, NODE_SESSION, SessionRequestCodec.encode(new SessionRequest.AllReady(group, term)));
+                    if (remaining.decrementAndGet() == 0
+                            && disconnectCounts.getOrDefault(node, 0) == before) {
+                        send(
+                                node,
+                                NODE_SESSION,
+                                SessionRequestCodec.encode(
+                                        new SessionRequest.AllReady(group, term)));
                     }
                 };
         members.forEach(channel -> channel.onLeaderElected(term, ready));

@@ -55,7 +55,11 @@ public final class RpcSessionLink implements SessionLink {
     /// @param idGenerator supplies conversation ids that are unique across processes
     /// @param nowMs monotonic time
     public RpcSessionLink(
-            int self, PeerCalls calls, CallKind kind, LongSupplier idGenerator, LongSupplier nowMs) {
+            int self,
+            PeerCalls calls,
+            CallKind kind,
+            LongSupplier idGenerator,
+            LongSupplier nowMs) {
         this.self = self;
         this.calls = calls;
         this.kind = kind;
@@ -167,12 +171,18 @@ public final class RpcSessionLink implements SessionLink {
         boolean isRequester = request.get() == 1;
         long conversationId = request.getLong();
         long number = request.getLong();
-        Conversation conversation = isRequester ? inboundConversation(node, conversationId, number) : outbound.get(node);
-        if (conversation == null || conversation.conversationId != conversationId || conversation.receivedCount != number) {
+        Conversation conversation =
+                isRequester
+                        ? inboundConversation(node, conversationId, number)
+                        : outbound.get(node);
+        if (conversation == null
+                || conversation.conversationId != conversationId
+                || conversation.receivedCount != number) {
             if (conversation != null && conversation.conversationId == conversationId) {
                 close(conversation);
             }
-            throw new IllegalStateException("The queue session conversation with this node is closed");
+            throw new IllegalStateException(
+                    "The queue session conversation with this node is closed");
         }
         conversation.receivedCount++;
         conversation.lastReceivedMs = nowMs.getAsLong();

@@ -43,7 +43,8 @@ final class ServedConsumer implements DeliveryListener {
 
     @Override
     public void onSubscribed(QueueConsumer source) {
-        session.respond(new SessionResponse.Subscribed(number, LocalQueueSession.resumePoint(source)));
+        session.respond(
+                new SessionResponse.Subscribed(number, LocalQueueSession.resumePoint(source)));
     }
 
     @Override

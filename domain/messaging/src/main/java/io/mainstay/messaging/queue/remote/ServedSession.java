@@ -2,8 +2,8 @@ package io.mainstay.messaging.queue.remote;
 
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.Proposal;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
@@ -16,10 +16,10 @@ import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
 import io.mainstay.messaging.queue.ingress.QueueIngress.TargetedMessage;
-import io.mainstay.messaging.queue.leader.ResumeState;
 import io.mainstay.messaging.queue.leader.CommitResult;
 import io.mainstay.messaging.queue.leader.LeaderSession;
 import io.mainstay.messaging.queue.leader.LocalQueueSession;
+import io.mainstay.messaging.queue.leader.ResumeState;
 
 import org.jspecify.annotations.Nullable;
 
@@ -119,14 +119,20 @@ final class ServedSession {
 
     void handle(SessionRequest request) {
         switch (request) {
-            case SessionRequest.Open open -> throw new Check.InvariantViolation("Queue session opened twice");
+            case SessionRequest.Open open ->
+                    throw new Check.InvariantViolation("Queue session opened twice");
             case SessionRequest.LeaderElected _, SessionRequest.AllReady _ ->
-                    throw new Check.InvariantViolation("Node-level request sent to a queue session: " + request);
+                    throw new Check.InvariantViolation(
+                            "Node-level request sent to a queue session: " + request);
             case SessionRequest.Consume consume -> consume(consume);
             case SessionRequest.RestoreUnacked(long id, long[] ranges) -> {
                 QueueView queue = backend.queue(id);
                 if (queue != null) {
-                    session().restoreUnacked(queue, ranges, previous == null ? null : previous.latestLocalSession());
+                    session()
+                            .restoreUnacked(
+                                    queue,
+                                    ranges,
+                                    previous == null ? null : previous.latestLocalSession());
                 }
             }
             case SessionRequest.Ready _ -> onReady();
@@ -160,7 +166,10 @@ final class ServedSession {
                                             .get(
                                                     queue,
                                                     get.autoAck(),
-                                                    outcome -> respond(toResponse(get.call(), outcome))));
+                                                    outcome ->
+                                                            respond(
+                                                                    toResponse(
+                                                                            get.call(), outcome))));
             case SessionRequest.SettleGot settle -> {
                 QueueView queue = backend.queue(settle.queue());
                 if (queue != null) {
@@ -177,7 +186,10 @@ final class ServedSession {
                                                     queue,
                                                     max,
                                                     maxBytes,
-                                                    found -> respond(new SessionResponse.Peeked(call, found)),
+                                                    found ->
+                                                            respond(
+                                                                    new SessionResponse.Peeked(
+                                                                            call, found)),
                                                     rejected -> reject(call, rejected)));
             case SessionRequest.Purge(long call, long id) ->
                     withQueue(call, id, queue -> session().purge(queue, countResponder(call)));
@@ -189,13 +201,26 @@ final class ServedSession {
                                     session()
                                             .inspect(
                                                     queue,
-                                                    stats -> respond(new SessionResponse.Stats(call, stats)),
+                                                    stats ->
+                                                            respond(
+                                                                    new SessionResponse.Stats(
+                                                                            call, stats)),
                                                     rejected -> reject(call, rejected)));
-            case SessionRequest.CheckDelete(long call, long id, boolean ifUnused, boolean ifEmpty) ->
+            case SessionRequest.CheckDelete(
+                            long call,
+                            long id,
+                            boolean ifUnused,
+                            boolean ifEmpty) ->
                     withQueue(
                             call,
                             id,
-                            queue -> session().checkDelete(queue, ifUnused, ifEmpty, countResponder(call)));
+                            queue ->
+                                    session()
+                                            .checkDelete(
+                                                    queue,
+                                                    ifUnused,
+                                                    ifEmpty,
+                                                    countResponder(call)));
             case SessionRequest.Commit commit -> commitWhenKnown(commit);
             case SessionRequest.Close(long call) -> {
                 ended = true;
@@ -282,7 +307,8 @@ final class ServedSession {
 
     private static SessionResponse toResponse(long call, GetOutcome outcome) {
         return switch (outcome) {
-            case GetOutcome.Fetched(var delivery, long left) -> new SessionResponse.Got(call, delivery, left);
+            case GetOutcome.Fetched(var delivery, long left) ->
+                    new SessionResponse.Got(call, delivery, left);
             case GetOutcome.Empty _ -> new SessionResponse.Got(call, null, 0);
             case GetOutcome.Failed(Reason reason, String message) ->
                     new SessionResponse.Rejected(call, reason, message);
@@ -312,7 +338,8 @@ final class ServedSession {
             served.attach(session().consume(queue, spec, served));
         } else {
             served.window().reserve(earlier.waitingBytes());
-            ServedConsumer previousConsumer = previous == null ? null : previous.consumer(request.consumer());
+            ServedConsumer previousConsumer =
+                    previous == null ? null : previous.consumer(request.consumer());
             ResumeState known =
                     new ResumeState(
                             previousConsumer == null ? null : previousConsumer.consumer(),
@@ -333,13 +360,19 @@ final class ServedSession {
     private void commitWhenKnown(SessionRequest.Commit request) {
         deferredTasks.runOrDefer(
                 () -> {
-                    boolean known = backend.knowsQueues(group, request.newestQueue(), request.revision());
+                    boolean known =
+                            backend.knowsQueues(group, request.newestQueue(), request.revision());
                     if (known && !ended) {
                         commit(request);
                     }
                     return known || ended;
                 },
-                () -> executeAndFlush(() -> respond(new SessionResponse.Committed(request.call(), CommitResult.FAILED))));
+                () ->
+                        executeAndFlush(
+                                () ->
+                                        respond(
+                                                new SessionResponse.Committed(
+                                                        request.call(), CommitResult.FAILED))));
     }
 
     private void commit(SessionRequest.Commit request) {
@@ -351,7 +384,8 @@ final class ServedSession {
             // Skip settlements for a queue or consumer that no longer exists.
             if (queue != null && (item.consumer() == 0 || owner != null)) {
                 settles.add(
-                        new Transaction.PendingSettlement(queue, owner, item.sequence(), item.settlement()));
+                        new Transaction.PendingSettlement(
+                                queue, owner, item.sequence(), item.settlement()));
             }
         }
         session()
@@ -362,7 +396,12 @@ final class ServedSession {
                         settles,
                         request.level(),
                         new Numbered(request.sender(), request.number()),
-                        result -> executeAndFlush(() -> respond(new SessionResponse.Committed(request.call(), result))));
+                        result ->
+                                executeAndFlush(
+                                        () ->
+                                                respond(
+                                                        new SessionResponse.Committed(
+                                                                request.call(), result))));
     }
 
     /// Waits until the state machine knows the target queues; otherwise the messages would be
@@ -375,7 +414,9 @@ final class ServedSession {
     }
 
     private boolean proposeKnown() {
-        for (SessionRequest.Propose next = deferredProposals.peek(); next != null && !ended; next = deferredProposals.peek()) {
+        for (SessionRequest.Propose next = deferredProposals.peek();
+                next != null && !ended;
+                next = deferredProposals.peek()) {
             if (!backend.knowsQueues(group, next.newestQueue(), next.revision())) {
                 return false;
             }
@@ -417,7 +458,10 @@ final class ServedSession {
         while (commands.hasRemaining()) {
             int bytes = commands.getInt();
             int machine = commands.get();
-            Check.that(machine == MachineId.QUEUES.number(), "Forwarded queue proposal has a command for state machine %d", machine);
+            Check.that(
+                    machine == MachineId.QUEUES.number(),
+                    "Forwarded queue proposal has a command for state machine %d",
+                    machine);
             int version = commands.get() & 0xff;
             proposal.add(MachineId.QUEUES, version, commands.slice(commands.position(), bytes));
             commands.position(commands.position() + bytes);

@@ -93,16 +93,24 @@ public final class ServedSessionManager {
 
     /// Receives a request frame. A node's frames must arrive in order, on one thread.
     public void onFrame(int node, ByteBuffer frame) {
-        SessionPayload payload = splitters.computeIfAbsent(node, id -> new FrameSplitter()).reassemble(frame);
+        SessionPayload payload =
+                splitters.computeIfAbsent(node, id -> new FrameSplitter()).reassemble(frame);
         if (payload != null) {
-            executor.execute(() -> handle(node, payload.session(), SessionRequestCodec.decode(payload.bytes())));
+            executor.execute(
+                    () ->
+                            handle(
+                                    node,
+                                    payload.session(),
+                                    SessionRequestCodec.decode(payload.bytes())));
         }
     }
 
     private void handle(int node, long id, SessionRequest request) {
         switch (request) {
-            case SessionRequest.LeaderElected(int group, int term) -> remoteSessions.onLeaderElected(node, group, term);
-            case SessionRequest.AllReady(int group, int term) -> unackedRecovery.onNodeReady(node, group, term);
+            case SessionRequest.LeaderElected(int group, int term) ->
+                    remoteSessions.onLeaderElected(node, group, term);
+            case SessionRequest.AllReady(int group, int term) ->
+                    unackedRecovery.onNodeReady(node, group, term);
             case SessionRequest.Open open -> open(node, id, open);
             default -> {
                 ServedSession session = sessions.getOrDefault(node, Map.of()).get(id);
@@ -118,7 +126,8 @@ public final class ServedSessionManager {
     }
 
     private void open(int node, long id, SessionRequest.Open open) {
-        Map<Long, ServedSession> nodeSessions = sessions.computeIfAbsent(node, key -> new HashMap<>());
+        Map<Long, ServedSession> nodeSessions =
+                sessions.computeIfAbsent(node, key -> new HashMap<>());
         ServedSession previous = null;
         for (int i = open.previousSessions().length - 1; i >= 0 && previous == null; i--) {
             previous = removeSession(node, nodeSessions, open.previousSessions()[i]);
@@ -130,7 +139,9 @@ public final class ServedSessionManager {
                         previous,
                         executor,
                         deferredTasks,
-                        responses -> FrameSplitter.send(id, responses, frame -> link.sendResponse(node, frame)),
+                        responses ->
+                                FrameSplitter.send(
+                                        id, responses, frame -> link.sendResponse(node, frame)),
                         () -> nodeSessions.remove(id));
         if (backend.isLeader(open.group())) {
             nodeSessions.put(id, session);
@@ -140,9 +151,11 @@ public final class ServedSessionManager {
     }
 
     /// Removes and returns the session with this id. The session that replaces it closes it.
-    private @Nullable ServedSession removeSession(int node, Map<Long, ServedSession> nodeSessions, long id) {
+    private @Nullable ServedSession removeSession(
+            int node, Map<Long, ServedSession> nodeSessions, long id) {
         ServedSession found = nodeSessions.remove(id);
-        for (Iterator<DisconnectedSession> iterator = disconnected.iterator(); iterator.hasNext() && found == null; ) {
+        for (Iterator<DisconnectedSession> iterator = disconnected.iterator();
+                iterator.hasNext() && found == null; ) {
             DisconnectedSession entry = iterator.next();
             if (entry.node == node && entry.id == id) {
                 iterator.remove();
@@ -158,7 +171,10 @@ public final class ServedSessionManager {
         unackedRecovery.cancel(group);
         executor.execute(
                 () -> {
-                    sessions.values().forEach(nodeSessions -> evictSessions(nodeSessions.values().iterator(), group));
+                    sessions.values()
+                            .forEach(
+                                    nodeSessions ->
+                                            evictSessions(nodeSessions.values().iterator(), group));
                     disconnected.removeIf(
                             entry -> {
                                 boolean affected = entry.session.group() == group;
@@ -194,7 +210,8 @@ public final class ServedSessionManager {
                         nodeSessions.forEach(
                                 (id, session) -> {
                                     session.pause();
-                                    disconnected.add(new DisconnectedSession(node, id, session, now));
+                                    disconnected.add(
+                                            new DisconnectedSession(node, id, session, now));
                                 });
                     }
                 });

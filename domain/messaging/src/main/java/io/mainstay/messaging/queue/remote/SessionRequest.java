@@ -36,7 +36,11 @@ sealed interface SessionRequest {
     /// @param unacked its unacked messages, as pairs of first and last sequence
     /// @param acknowledged its recent acks, in the same format
     record Resume(
-            long resumePoint, boolean cancelled, long waitingBytes, long[] unacked, long[] acknowledged) {}
+            long resumePoint,
+            boolean cancelled,
+            long waitingBytes,
+            long[] unacked,
+            long[] acknowledged) {}
 
     /// Restores unacked messages that the client fetched with `basic.get`, from any leader.
     ///
@@ -57,7 +61,8 @@ sealed interface SessionRequest {
 
     record Get(long call, long queue, boolean autoAck) implements SessionRequest {}
 
-    record SettleGot(long queue, Settlement settlement, long[] sequences) implements SessionRequest {}
+    record SettleGot(long queue, Settlement settlement, long[] sequences)
+            implements SessionRequest {}
 
     record Peek(long call, long queue, int max, long maxBytes) implements SessionRequest {}
 
@@ -65,7 +70,8 @@ sealed interface SessionRequest {
 
     record Inspect(long call, long queue) implements SessionRequest {}
 
-    record CheckDelete(long call, long queue, boolean ifUnused, boolean ifEmpty) implements SessionRequest {}
+    record CheckDelete(long call, long queue, boolean ifUnused, boolean ifEmpty)
+            implements SessionRequest {}
 
     /// @param sender see [io.mainstay.messaging.queue.command.QueueCommand.Numbered]; a session has
     ///     at most one commit in flight per raft group

@@ -37,14 +37,17 @@ final class SessionRequestCodec {
     static ByteBuffer encode(SessionRequest request) {
         SessionFieldWriter out =
                 new SessionFieldWriter(
-                        request instanceof SessionRequest.Propose p ? p.commands().remaining() + 32 : 64);
+                        request instanceof SessionRequest.Propose p
+                                ? p.commands().remaining() + 32
+                                : 64);
         switch (request) {
             case SessionRequest.Open(int group, long[] previousSessions) -> {
                 out.number(OPEN).number(group);
                 out.numbers(previousSessions);
             }
             case SessionRequest.Ready _ -> out.number(READY);
-            case SessionRequest.LeaderElected(int group, int term) -> out.number(LEADER_ELECTED).number(group).number(term);
+            case SessionRequest.LeaderElected(int group, int term) ->
+                    out.number(LEADER_ELECTED).number(group).number(term);
             case SessionRequest.AllReady(int group, int term) ->
                     out.number(ALL_READY).number(group).number(term);
             case SessionRequest.Consume c -> {
@@ -53,7 +56,9 @@ final class SessionRequestCodec {
                 SessionRequest.Resume resume = c.resume();
                 out.flag(resume != null);
                 if (resume != null) {
-                    out.number(resume.resumePoint()).flag(resume.cancelled()).number(resume.waitingBytes());
+                    out.number(resume.resumePoint())
+                            .flag(resume.cancelled())
+                            .number(resume.waitingBytes());
                     out.numbers(resume.unacked()).numbers(resume.acknowledged());
                 }
             }
@@ -82,7 +87,8 @@ final class SessionRequestCodec {
                             .number(p.queue())
                             .number(p.max())
                             .number(p.maxBytes());
-            case SessionRequest.Purge(long call, long queue) -> out.number(PURGE).number(call).number(queue);
+            case SessionRequest.Purge(long call, long queue) ->
+                    out.number(PURGE).number(call).number(queue);
             case SessionRequest.Inspect(long call, long queue) ->
                     out.number(INSPECT).number(call).number(queue);
             case SessionRequest.CheckDelete d -> {
@@ -125,18 +131,25 @@ final class SessionRequestCodec {
             case ALL_READY -> new SessionRequest.AllReady(in.integer(), in.integer());
             case CONSUME ->
                     new SessionRequest.Consume(
-                            in.number(), in.number(), in.spec(), in.flag() ? decodeResume(in) : null);
+                            in.number(),
+                            in.number(),
+                            in.spec(),
+                            in.flag() ? decodeResume(in) : null);
             case RESTORE_UNACKED -> new SessionRequest.RestoreUnacked(in.number(), in.numbers());
-            case SETTLE -> new SessionRequest.Settle(in.number(), decodeSettlement(in), in.numbers());
+            case SETTLE ->
+                    new SessionRequest.Settle(in.number(), decodeSettlement(in), in.numbers());
             case CREDIT -> new SessionRequest.Credit(in.number(), in.number());
             case CANCEL -> new SessionRequest.Cancel(in.number(), in.number());
             case FORGET -> new SessionRequest.Forget(in.number());
             case GET -> new SessionRequest.Get(in.number(), in.number(), in.flag());
-            case SETTLE_GOT -> new SessionRequest.SettleGot(in.number(), decodeSettlement(in), in.numbers());
-            case PEEK -> new SessionRequest.Peek(in.number(), in.number(), in.integer(), in.number());
+            case SETTLE_GOT ->
+                    new SessionRequest.SettleGot(in.number(), decodeSettlement(in), in.numbers());
+            case PEEK ->
+                    new SessionRequest.Peek(in.number(), in.number(), in.integer(), in.number());
             case PURGE -> new SessionRequest.Purge(in.number(), in.number());
             case INSPECT -> new SessionRequest.Inspect(in.number(), in.number());
-            case CHECK_DELETE -> new SessionRequest.CheckDelete(in.number(), in.number(), in.flag(), in.flag());
+            case CHECK_DELETE ->
+                    new SessionRequest.CheckDelete(in.number(), in.number(), in.flag(), in.flag());
             case COMMIT -> decodeCommit(in);
             case CLOSE -> new SessionRequest.Close(in.number());
             case PROPOSE ->
@@ -148,12 +161,15 @@ final class SessionRequestCodec {
                             in.number(),
                             NumberedEnum.of(Durability.class, in.integer()),
                             in.slice());
-            default -> throw new Check.InvariantViolation("Unknown queue session request kind " + kind);
+            default ->
+                    throw new Check.InvariantViolation(
+                            "Unknown queue session request kind " + kind);
         };
     }
 
     private static SessionRequest.Resume decodeResume(SessionFieldReader in) {
-        return new SessionRequest.Resume(in.number(), in.flag(), in.number(), in.numbers(), in.numbers());
+        return new SessionRequest.Resume(
+                in.number(), in.flag(), in.number(), in.numbers(), in.numbers());
     }
 
     private static SessionRequest decodeCommit(SessionFieldReader in) {
@@ -167,11 +183,14 @@ final class SessionRequestCodec {
         }
         List<SessionRequest.Settled> settles = new ArrayList<>();
         for (int left = in.count(1); left > 0; left--) {
-            settles.add(new SessionRequest.Settled(in.number(), in.number(), in.number(), decodeSettlement(in)));
+            settles.add(
+                    new SessionRequest.Settled(
+                            in.number(), in.number(), in.number(), decodeSettlement(in)));
         }
         // Earlier releases do not send the revision; 0 skips the check.
         long revision = in.hasMore() ? in.number() : 0;
-        return new SessionRequest.Commit(call, sender, number, durability, messages, settles, revision);
+        return new SessionRequest.Commit(
+                call, sender, number, durability, messages, settles, revision);
     }
 
     private static Settlement decodeSettlement(SessionFieldReader in) {

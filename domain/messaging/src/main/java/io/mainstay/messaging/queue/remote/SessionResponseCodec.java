@@ -103,7 +103,8 @@ final class SessionResponseCodec {
         return switch (kind) {
             case SUBSCRIBED -> new SessionResponse.Subscribed(in.number(), in.number());
             case NOT_LEADER -> new SessionResponse.NotLeader();
-            case NOT_SUBSCRIBED -> new SessionResponse.NotSubscribed(in.number(), reason(in), in.text());
+            case NOT_SUBSCRIBED ->
+                    new SessionResponse.NotSubscribed(in.number(), reason(in), in.text());
             case DELIVERED -> new SessionResponse.Delivered(in.number(), in.delivery());
             case CANCELLED -> new SessionResponse.Cancelled(in.number(), in.text());
             case TIMED_OUT -> new SessionResponse.TimedOut(in.number(), in.number(), in.number());
@@ -128,7 +129,9 @@ final class SessionResponseCodec {
                     new SessionResponse.Committed(
                             in.number(), NumberedEnum.of(CommitResult.class, in.integer()));
             case PROPOSED -> new SessionResponse.Proposed(in.number(), outcome(in));
-            default -> throw new Check.InvariantViolation("Unknown queue session response kind " + kind);
+            default ->
+                    throw new Check.InvariantViolation(
+                            "Unknown queue session response kind " + kind);
         };
     }
 

@@ -107,7 +107,9 @@ public final class UnackedRecovery {
     }
 
     private @Nullable Recovery removeIfComplete(int group, Recovery recovery) {
-        return recovery.pendingNodes.isEmpty() && recoveries.remove(group, recovery) ? recovery : null;
+        return recovery.pendingNodes.isEmpty() && recoveries.remove(group, recovery)
+                ? recovery
+                : null;
     }
 
     /// Cancels the recovery after this node has lost leadership.
@@ -137,12 +139,14 @@ public final class UnackedRecovery {
         long waited = now - recovery.sinceMs;
         boolean starting = recovery.sinceMs - startedMs < STARTUP_TIMEOUT_MS;
         long timeoutMs = starting ? STARTUP_TIMEOUT_MS : TIMEOUT_MS;
-        long unreachableTimeoutMs = starting ? UNREACHABLE_STARTUP_TIMEOUT_MS : UNREACHABLE_TIMEOUT_MS;
+        long unreachableTimeoutMs =
+                starting ? UNREACHABLE_STARTUP_TIMEOUT_MS : UNREACHABLE_TIMEOUT_MS;
         boolean retry = now - recovery.announcedMs >= RETRY_INTERVAL_MS;
         Set<Integer> pendingNodes;
         Recovery completed;
         synchronized (this) {
-            recovery.pendingNodes.removeIf(node -> waited >= (isReachable.test(node) ? timeoutMs : unreachableTimeoutMs));
+            recovery.pendingNodes.removeIf(
+                    node -> waited >= (isReachable.test(node) ? timeoutMs : unreachableTimeoutMs));
             pendingNodes = new TreeSet<>(recovery.pendingNodes);
             if (retry) {
                 recovery.announcedMs = now;
@@ -152,7 +156,9 @@ public final class UnackedRecovery {
         if (completed != null) {
             completed.callback.run();
         } else if (retry) {
-            pendingNodes.stream().filter(isReachable::test).forEach(node -> announce(node, group, recovery.term));
+            pendingNodes.stream()
+                    .filter(isReachable::test)
+                    .forEach(node -> announce(node, group, recovery.term));
         }
     }
 }

@@ -2,8 +2,8 @@ package io.mainstay.messaging.queue.session;
 
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.messaging.api.QueueSession.Transaction;
-import io.mainstay.messaging.queue.ingress.QueueIngress.TargetedMessage;
 import io.mainstay.messaging.queue.ingress.PublishTargets;
+import io.mainstay.messaging.queue.ingress.QueueIngress.TargetedMessage;
 import io.mainstay.messaging.queue.leader.CommitResult;
 import io.mainstay.messaging.queue.leader.LeaderSession;
 
@@ -44,7 +44,10 @@ final class MultiGroupCommit {
             this(new ArrayList<>(), new ArrayList<>(), Durability.LEADER_MEMORY);
         }
 
-        Step(List<TargetedMessage> messages, List<Transaction.PendingSettlement> settles, Durability durability) {
+        Step(
+                List<TargetedMessage> messages,
+                List<Transaction.PendingSettlement> settles,
+                Durability durability) {
             this.messages = messages;
             this.settles = settles;
             this.durability = durability;
@@ -79,7 +82,8 @@ final class MultiGroupCommit {
         Step step = step(part.group());
         step.messages.add(
                 new TargetedMessage(
-                        part.message(), PublishTargets.of(part.queues(), part.message().priority())));
+                        part.message(),
+                        PublishTargets.of(part.queues(), part.message().priority())));
         if (PublishTargets.durability(part.message(), part.queues()) != Durability.LEADER_MEMORY) {
             step.durability = Durability.QUORUM_FSYNC;
         }
@@ -110,8 +114,10 @@ final class MultiGroupCommit {
             // The only settling group commits its messages and settlements atomically.
             storing.keySet().removeAll(settling.keySet());
         } else {
-            settling.replaceAll((group, step) -> new Step(List.of(), step.settles, step.durability));
-            storing.replaceAll((group, step) -> new Step(step.messages, List.of(), step.durability));
+            settling.replaceAll(
+                    (group, step) -> new Step(List.of(), step.settles, step.durability));
+            storing.replaceAll(
+                    (group, step) -> new Step(step.messages, List.of(), step.durability));
             storing.values().removeIf(step -> step.messages.isEmpty());
         }
         run(
@@ -150,7 +156,8 @@ final class MultiGroupCommit {
                                                 allApplied.set(false);
                                             }
                                             if (remaining.decrementAndGet() == 0) {
-                                                eventLoop.accept(() -> callback.accept(allApplied.get()));
+                                                eventLoop.accept(
+                                                        () -> callback.accept(allApplied.get()));
                                             }
                                         }));
     }

@@ -11,9 +11,9 @@ import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.api.TopologyOutcome.Rejected;
 import io.mainstay.messaging.queue.flow.PublisherThrottle;
-import io.mainstay.messaging.queue.ingress.QueueIngress;
 import io.mainstay.messaging.queue.ingress.PublishSink;
 import io.mainstay.messaging.queue.ingress.PublishTargets;
+import io.mainstay.messaging.queue.ingress.QueueIngress;
 import io.mainstay.messaging.queue.leader.CompletionCountdown;
 import io.mainstay.messaging.queue.leader.LeaderSession;
 
@@ -70,7 +70,8 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
         if (known != null) {
             return known;
         }
-        GroupRoute created = new GroupRoute(groups.ingress(group), groups.openLeaderSession(group, executor));
+        GroupRoute created =
+                new GroupRoute(groups.ingress(group), groups.openLeaderSession(group, executor));
         routesByGroup.put(group, created);
         routes.add(created);
         return created;
@@ -98,7 +99,8 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
         }
         List<PublishTargets.Part> parts = PublishTargets.split(message, targets);
         PublishOutcomeAggregator aggregator = new PublishOutcomeAggregator(listener, parts.size());
-        parts.forEach(part -> send(part.group(), part.message(), part.queues(), aggregator, sequence));
+        parts.forEach(
+                part -> send(part.group(), part.message(), part.queues(), aggregator, sequence));
     }
 
     private void send(
@@ -214,7 +216,9 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
         switch (allowed) {
             case CountOutcome.Done(long messages) ->
                     groups.deleteQueue(
-                            queue, outcome -> execute(() -> done.accept(toCountOutcome(outcome, messages))));
+                            queue,
+                            outcome ->
+                                    execute(() -> done.accept(toCountOutcome(outcome, messages))));
             case CountOutcome.Rejected(Reason reason, String message) ->
                     done.accept(reason == Reason.NOT_FOUND ? new CountOutcome.Done(0) : allowed);
         }
@@ -232,7 +236,8 @@ public final class RoutingQueueSession implements QueueSession, PublishSink {
 
     @Override
     public void commit(Transaction transaction, Consumer<Boolean> done) {
-        new MultiGroupCommit(group -> route(group).leader, transaction, this::execute, done).start();
+        new MultiGroupCommit(group -> route(group).leader, transaction, this::execute, done)
+                .start();
     }
 
     /// Sends the request once all earlier publishes, from any connection, are in their queues.

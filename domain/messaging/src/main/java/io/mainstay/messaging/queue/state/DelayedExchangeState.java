@@ -33,7 +33,8 @@ public final class DelayedExchangeState {
         this.chunkedBodies = chunkedBodies;
     }
 
-    DelayedExchangeState(long id, Timers.Sizing shape, BlockStore store, ChunkedBodyIndex chunkedBodies) {
+    DelayedExchangeState(
+            long id, Timers.Sizing shape, BlockStore store, ChunkedBodyIndex chunkedBodies) {
         this(id, new Timers(store, shape), chunkedBodies);
     }
 
@@ -95,7 +96,8 @@ public final class DelayedExchangeState {
 
     /// Reports the payloads of the waiting messages to `sink`.
     void forEachPayload(long from, long to, PayloadSink sink) {
-        timers.forEachInKeyRange(from, to, timer -> sink.accept(timer.key(), DelayedMessage.of(timer).bytes()));
+        timers.forEachInKeyRange(
+                from, to, timer -> sink.accept(timer.key(), DelayedMessage.of(timer).bytes()));
     }
 
     /// Returns the bytes that the messages take in the group's payload store, excluding chunks.

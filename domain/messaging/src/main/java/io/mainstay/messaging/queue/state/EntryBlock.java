@@ -41,7 +41,8 @@ public final class EntryBlock {
         }
         QueueEntry[] entries = new QueueEntry[(int) Math.min(count, end - from)];
         for (int i = 0; i < entries.length; i++) {
-            entries[i] = EntryIndex.entry(block, (int) (from + i - start) * EntryIndex.LONGS_PER_ENTRY);
+            entries[i] =
+                    EntryIndex.entry(block, (int) (from + i - start) * EntryIndex.LONGS_PER_ENTRY);
         }
         return entries;
     }

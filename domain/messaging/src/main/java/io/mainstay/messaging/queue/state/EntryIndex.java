@@ -167,7 +167,9 @@ final class EntryIndex {
         int capacity = Math.min(BLOCK_ENTRIES, Math.max(INITIAL_ENTRIES, count * LONGS_PER_ENTRY));
         long[] before = last.longs;
         last.longs =
-                before == null ? new long[capacity * LONGS_PER_ENTRY] : Arrays.copyOf(before, capacity * LONGS_PER_ENTRY);
+                before == null
+                        ? new long[capacity * LONGS_PER_ENTRY]
+                        : Arrays.copyOf(before, capacity * LONGS_PER_ENTRY);
         memory.add((long) capacity * LONGS_PER_ENTRY * Long.BYTES - bytes(before));
         return isNew;
     }
@@ -234,10 +236,14 @@ final class EntryIndex {
     /// Spills surplus blocks to the store, the newest first, because consumers read from the front.
     /// Never spills the active block.
     private void spill() {
-        int heapBlocks = memory.pressure() == Pressure.NORMAL ? HEAP_BLOCKS : HEAP_BLOCKS_UNDER_PRESSURE;
+        int heapBlocks =
+                memory.pressure() == Pressure.NORMAL ? HEAP_BLOCKS : HEAP_BLOCKS_UNDER_PRESSURE;
         // Under memory pressure, keep the newest full block: a consumer that keeps up needs it
         // next.
-        int first = slots.size() - 2 - (memory.pressure() == Pressure.NORMAL ? 0 : HEAP_BLOCKS_UNDER_PRESSURE);
+        int first =
+                slots.size()
+                        - 2
+                        - (memory.pressure() == Pressure.NORMAL ? 0 : HEAP_BLOCKS_UNDER_PRESSURE);
         for (int i = first; i >= 0 && unstored - 1 > heapBlocks; i--) {
             if (!spill(slots.get(i))) {
                 return;
@@ -460,7 +466,8 @@ final class EntryIndex {
         // the time.
         if (number >= end
                 && !slots.isEmpty()
-                && (slots.getLast().handle != 0 || end - slots.getLast().from >= HIGH_PRESSURE_BLOCK_ENTRIES)) {
+                && (slots.getLast().handle != 0
+                        || end - slots.getLast().from >= HIGH_PRESSURE_BLOCK_ENTRIES)) {
             dropCount = slots.size();
         }
         if (dropCount > 0) {

@@ -78,7 +78,8 @@ final class HeldCommands {
 
     long lowestAddress() {
         long[] lowest = {Long.MAX_VALUE};
-        forEachPayload(0, Long.MAX_VALUE, (address, bytes) -> lowest[0] = Math.min(lowest[0], address));
+        forEachPayload(
+                0, Long.MAX_VALUE, (address, bytes) -> lowest[0] = Math.min(lowest[0], address));
         return lowest[0];
     }
 
@@ -98,7 +99,8 @@ final class HeldCommands {
         }
     }
 
-    private static void reportIfInRange(long address, int bytes, long from, long to, PayloadSink sink) {
+    private static void reportIfInRange(
+            long address, int bytes, long from, long to, PayloadSink sink) {
         if (address >= from && address < to) {
             sink.accept(address, bytes);
         }
@@ -171,7 +173,8 @@ final class HeldCommands {
                 write(ranges, out);
             }
             default ->
-                    throw new IllegalArgumentException("Command not allowed in a transaction: " + command);
+                    throw new IllegalArgumentException(
+                            "Command not allowed in a transaction: " + command);
         }
     }
 

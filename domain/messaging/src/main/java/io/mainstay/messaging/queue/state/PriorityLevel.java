@@ -236,7 +236,11 @@ public final class PriorityLevel {
 
     /// Settles the unsettled messages from `first` to `last`.
     void settle(long first, long last) {
-        Check.that(last < tail, "Cannot settle up to message %d: the priority level ends at %d", last, tail);
+        Check.that(
+                last < tail,
+                "Cannot settle up to message %d: the priority level ends at %d",
+                last,
+                tail);
         for (long n = nextLive(first); n <= last; n = nextLive(n)) {
             Long nextSettled = settled.higherKey(n);
             long end = nextSettled == null ? last : Math.min(last, nextSettled - 1);

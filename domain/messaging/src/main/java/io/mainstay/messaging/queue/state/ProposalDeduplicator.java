@@ -93,7 +93,8 @@ final class ProposalDeduplicator {
 
     private void evict(long timeMs) {
         while (!senders.isEmpty()
-                && (senders.size() >= MAX_SENDERS || timeMs - senders.firstEntry().getValue().usedMs >= IDLE_TIMEOUT_MS)) {
+                && (senders.size() >= MAX_SENDERS
+                        || timeMs - senders.firstEntry().getValue().usedMs >= IDLE_TIMEOUT_MS)) {
             senders.pollFirstEntry();
         }
     }

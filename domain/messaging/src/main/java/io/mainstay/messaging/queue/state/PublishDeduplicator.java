@@ -66,7 +66,9 @@ final class PublishDeduplicator {
     }
 
     private void evict(long queue, long timeMs) {
-        while (!all.isEmpty() && (all.size() >= MAX_PUBLISHERS || timeMs - all.getFirst().usedMs >= IDLE_TIMEOUT_MS)) {
+        while (!all.isEmpty()
+                && (all.size() >= MAX_PUBLISHERS
+                        || timeMs - all.getFirst().usedMs >= IDLE_TIMEOUT_MS)) {
             remove(all.getFirst());
         }
         LinkedHashMap<String, SequenceWindow> queueWindows = byQueue.get(queue);

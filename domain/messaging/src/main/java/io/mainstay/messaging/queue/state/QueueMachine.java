@@ -5,6 +5,7 @@ import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.timer.Timers;
+import io.mainstay.messaging.queue.command.MessageSequence;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.Chunk;
 import io.mainstay.messaging.queue.command.QueueCommand.CommitHeld;
@@ -22,7 +23,6 @@ import io.mainstay.messaging.queue.command.QueueCommand.Settle;
 import io.mainstay.messaging.queue.command.QueueCommand.SettleDelayed;
 import io.mainstay.messaging.queue.command.QueueCommand.Truncate;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
-import io.mainstay.messaging.queue.command.MessageSequence;
 
 import org.jspecify.annotations.Nullable;
 
@@ -213,7 +213,9 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         if (command instanceof Numbered numbered) {
             return Applied.of(proposalDeduplicator.beginEntry(offset, timeMs, numbered));
         }
-        return proposalDeduplicator.isNumbered(offset) ? applyDeduplicated(timeMs, command) : apply(timeMs, command);
+        return proposalDeduplicator.isNumbered(offset)
+                ? applyDeduplicated(timeMs, command)
+                : apply(timeMs, command);
     }
 
     /// Applies a command of a numbered entry, which may be a duplicate.
@@ -254,7 +256,8 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
             }
             case CommitHeld commit -> commit(timeMs, commit);
             case Numbered numbered ->
-                    throw new IllegalArgumentException("A Numbered command must be the first of its entry: " + numbered);
+                    throw new IllegalArgumentException(
+                            "A Numbered command must be the first of its entry: " + numbered);
         };
     }
 
@@ -269,7 +272,9 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         return switch (once.publish()) {
             case Publish publish -> publish(timeMs, publish, once);
             case PublishChunked publish -> publishChunked(timeMs, publish, once);
-            default -> throw new IllegalArgumentException("A Once command must wrap a publish command: " + once.publish());
+            default ->
+                    throw new IllegalArgumentException(
+                            "A Once command must wrap a publish command: " + once.publish());
         };
     }
 
@@ -291,7 +296,8 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
                         publish.address(), publish.bytes(), publish.bodyBytes(), timeMs, expiresMs);
         for (int i = 0; i < targets.length; i += 2) {
             QueueState queue = queues.get(targets[i]);
-            if (once != null && publishDeduplicator.has(targets[i], once.publisher(), once.sequence())) {
+            if (once != null
+                    && publishDeduplicator.has(targets[i], once.publisher(), once.sequence())) {
                 countDuplicate(targets[i]);
                 continue;
             }
@@ -343,7 +349,8 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         long dueMs = timeMs + Math.max(0, publish.ttlMs());
         // A delay can be as large as Long.MAX_VALUE, so saturate on overflow.
         dueMs = dueMs < timeMs ? Long.MAX_VALUE : dueMs;
-        delayed.add(new DelayedMessage(dueMs, publish.address(), publish.bytes(), publish.bodyBytes()));
+        delayed.add(
+                new DelayedMessage(dueMs, publish.address(), publish.bytes(), publish.bodyBytes()));
         changedExchanges.put(id, delayed);
         recordSequence(id, once, timeMs);
         return 1;
@@ -352,7 +359,10 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     private Applied<PublishReply> openDelayed(long id) {
         DelayedExchangeState delayed =
                 delayedExchanges.computeIfAbsent(
-                        id, i -> new DelayedExchangeState(i, delayedShape, blockStoreOf(i), chunkedBodies));
+                        id,
+                        i ->
+                                new DelayedExchangeState(
+                                        i, delayedShape, blockStoreOf(i), chunkedBodies));
         changedExchanges.put(id, delayed);
         return STORED;
     }
@@ -413,7 +423,9 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     /// Returns the chunks of a large message's body, as pairs of address and size.
     public long[] chunksOf(QueueEntry entry) {
         return Check.present(
-                chunkedBodies.chunks(entry.address()), "No chunks are recorded for the message at address %d", entry.address());
+                chunkedBodies.chunks(entry.address()),
+                "No chunks are recorded for the message at address %d",
+                entry.address());
     }
 
     private Applied<PublishReply> settle(long id, long[] ranges) {
@@ -463,7 +475,9 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     private Applied<PublishReply> open(long id, long rejectLength, long rejectBytes) {
         QueueState queue = queues.get(id);
         if (queue == null) {
-            queue = new QueueState(id, rejectLength, rejectBytes, blockStoreOf(id), memory, chunkedBodies);
+            queue =
+                    new QueueState(
+                            id, rejectLength, rejectBytes, blockStoreOf(id), memory, chunkedBodies);
             queues.put(id, queue);
         } else {
             queue.rejectLength = rejectLength;
@@ -529,7 +543,15 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     @Override
     public void snapshot(SnapshotSink sink) {
         store.sync();
-        QueueSnapshot.write(queues, chunkedBodies, delayedExchanges, publishDeduplicator, held, proposalDeduplicator, sink, true);
+        QueueSnapshot.write(
+                queues,
+                chunkedBodies,
+                delayedExchanges,
+                publishDeduplicator,
+                held,
+                proposalDeduplicator,
+                sink,
+                true);
     }
 
     @Override
@@ -583,6 +605,12 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
 
     @Override
     public long digest() {
-        return QueueSnapshot.digest(queues, chunkedBodies, delayedExchanges, publishDeduplicator, held, proposalDeduplicator);
+        return QueueSnapshot.digest(
+                queues,
+                chunkedBodies,
+                delayedExchanges,
+                publishDeduplicator,
+                held,
+                proposalDeduplicator);
     }
 }

@@ -94,7 +94,9 @@ final class QueueSnapshot {
             long handle = byHandle ? level.index.handleOf(n) : 0;
             long end = level.index.blockEnd(n);
             // Merge adjacent heap blocks, because their boundaries differ between replicas.
-            while (handle == 0 && end < level.tail && !(byHandle && level.index.handleOf(end) != 0)) {
+            while (handle == 0
+                    && end < level.tail
+                    && !(byHandle && level.index.handleOf(end) != 0)) {
                 end = level.index.blockEnd(end);
             }
             if (byHandle) {
@@ -153,10 +155,12 @@ final class QueueSnapshot {
         for (long left = in.getLong(); left > 0; left--) {
             long id = in.getLong();
             BlockStore store = stores.apply(id);
-            QueueState queue = new QueueState(id, in.getLong(), in.getLong(), store, memory, chunkedBodies);
+            QueueState queue =
+                    new QueueState(id, in.getLong(), in.getLong(), store, memory, chunkedBodies);
             for (long levels = in.getLong(); levels > 0; levels--) {
                 int number = (int) in.getLong();
-                PriorityLevel level = level(version, in, new PriorityLevel(store, memory, chunkedBodies));
+                PriorityLevel level =
+                        level(version, in, new PriorityLevel(store, memory, chunkedBodies));
                 queue.levels.put(number, level);
                 queue.messages += level.live;
                 queue.bytes += level.bytes;
@@ -216,7 +220,8 @@ final class QueueSnapshot {
     private static QueueEntry entry(ByteBuffer in) {
         long address = in.getLong();
         long sizes = in.getLong();
-        return new QueueEntry(address, (int) (sizes >>> 32), (int) sizes, in.getLong(), in.getLong());
+        return new QueueEntry(
+                address, (int) (sizes >>> 32), (int) sizes, in.getLong(), in.getLong());
     }
 
     static long digest(

@@ -85,7 +85,8 @@ public final class QueueState {
     }
 
     private PriorityLevel getOrCreateLevel(int level) {
-        return levels.computeIfAbsent(level, number -> new PriorityLevel(store, memory, chunkedBodies));
+        return levels.computeIfAbsent(
+                level, number -> new PriorityLevel(store, memory, chunkedBodies));
     }
 
     boolean wouldReject(int bodyBytes) {
@@ -101,7 +102,9 @@ public final class QueueState {
 
     void settle(long first, long last) {
         PriorityLevel level = levelOf(first);
-        updateTotals(level, () -> level.settle(MessageSequence.number(first), MessageSequence.number(last)));
+        updateTotals(
+                level,
+                () -> level.settle(MessageSequence.number(first), MessageSequence.number(last)));
     }
 
     void truncate(long upTo) {

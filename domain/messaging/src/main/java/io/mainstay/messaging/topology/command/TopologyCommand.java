@@ -17,7 +17,8 @@ public sealed interface TopologyCommand {
 
     /// Declares a durable queue with a single replica on `node`. The placement is derived from
     /// arguments and policies before the command is proposed, because they may change.
-    record DeclareSingleReplicaQueue(int node, TopologyChange.DeclareQueue queue) implements TopologyCommand {}
+    record DeclareSingleReplicaQueue(int node, TopologyChange.DeclareQueue queue)
+            implements TopologyCommand {}
 
     /// Records that a node has started, and deletes its exclusive and non-durable queues.
     ///

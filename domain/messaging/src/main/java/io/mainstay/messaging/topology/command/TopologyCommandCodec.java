@@ -25,10 +25,10 @@ import io.mainstay.messaging.api.TopologyChange.Unbind;
 import io.mainstay.messaging.api.UserLimit;
 import io.mainstay.messaging.api.VhostLimit;
 import io.mainstay.messaging.api.VhostProfile;
+import io.mainstay.messaging.topology.command.TopologyCommand.ApplyChange;
 import io.mainstay.messaging.topology.command.TopologyCommand.Boot;
 import io.mainstay.messaging.topology.command.TopologyCommand.ConnectionClosed;
 import io.mainstay.messaging.topology.command.TopologyCommand.DeclareSingleReplicaQueue;
-import io.mainstay.messaging.topology.command.TopologyCommand.ApplyChange;
 import io.mainstay.messaging.topology.rules.QueueRules;
 
 import java.nio.ByteBuffer;
@@ -82,7 +82,8 @@ public final class TopologyCommandCodec {
             case ConnectionClosed _ -> FormatLevel.FIRST;
             case ApplyChange(int _, PutVhost vhost) ->
                     hasDescriptionOnly(vhost) ? FormatLevel.FIRST : VHOST_PROFILE_LEVEL;
-            case ApplyChange(int _, TopologyChange change) -> isNodeLocal(change) ? NODE_ID_LEVEL : FormatLevel.FIRST;
+            case ApplyChange(int _, TopologyChange change) ->
+                    isNodeLocal(change) ? NODE_ID_LEVEL : FormatLevel.FIRST;
         };
     }
 
@@ -198,12 +199,14 @@ public final class TopologyCommandCodec {
 
     private static VhostLimit readVhostLimit(TopologyFieldReader in) {
         String key = in.text();
-        return Check.present(VhostLimit.of(key), "Unknown vhost limit '%s' in a topology command", key);
+        return Check.present(
+                VhostLimit.of(key), "Unknown vhost limit '%s' in a topology command", key);
     }
 
     private static UserLimit readUserLimit(TopologyFieldReader in) {
         String key = in.text();
-        return Check.present(UserLimit.of(key), "Unknown user limit '%s' in a topology command", key);
+        return Check.present(
+                UserLimit.of(key), "Unknown user limit '%s' in a topology command", key);
     }
 
     /// Decodes a command. Fails a check if the bytes are malformed.

@@ -43,13 +43,16 @@ public final class BindingRules {
                 ? "Invalid x-match field value %s; expected all, any, all-with-x, or any-with-x"
                         .formatted(FieldValueFormatter.formatAsTerm(match))
                 : "Invalid x-match field type %s (value %s); expected longstr"
-                        .formatted(FieldTypeNames.name(match), FieldValueFormatter.formatAsTerm(match));
+                        .formatted(
+                                FieldTypeNames.name(match),
+                                FieldValueFormatter.formatAsTerm(match));
     }
 
     private static @Nullable String validateWeight(String routingKey) {
         Integer weight = parseInteger(routingKey);
         if (weight == null) {
-            return "The binding key must be an integer: " + FieldValueFormatter.formatAsTerm(routingKey);
+            return "The binding key must be an integer: "
+                    + FieldValueFormatter.formatAsTerm(routingKey);
         }
         if (weight < 1) {
             return "The binding key must be greater than 0";

@@ -52,7 +52,9 @@ public final class BoundedPattern {
 
     /// Compiles an expression. An invalid one matches nothing, and an empty one matches everything.
     public static BoundedPattern of(String expression) {
-        return validate(expression) == null ? new BoundedPattern(compile(expression)) : NEVER_MATCHES;
+        return validate(expression) == null
+                ? new BoundedPattern(compile(expression))
+                : NEVER_MATCHES;
     }
 
     /// Escapes a string so that it matches literally.

@@ -24,10 +24,13 @@ public final class EquivalenceRules {
             rejection = compareField(resource, "durable", current.durable(), requested.durable());
         }
         if (rejection == null) {
-            rejection = compareField(resource, "auto_delete", current.autoDelete(), requested.autoDelete());
+            rejection =
+                    compareField(
+                            resource, "auto_delete", current.autoDelete(), requested.autoDelete());
         }
         if (rejection == null) {
-            rejection = compareField(resource, "internal", current.internal(), requested.internal());
+            rejection =
+                    compareField(resource, "internal", current.internal(), requested.internal());
         }
         if (rejection == null) {
             rejection =
@@ -45,11 +48,16 @@ public final class EquivalenceRules {
     public static @Nullable Rejected compare(QueueView current, DeclareQueue requested) {
         String resource = RabbitResourceNames.queue(current.vhost(), current.name());
         if (!current.owner().equals(requested.owner())) {
-            return new Rejected(Reason.RESOURCE_LOCKED, lockedMessage(current.vhost(), current.name()));
+            return new Rejected(
+                    Reason.RESOURCE_LOCKED, lockedMessage(current.vhost(), current.name()));
         }
-        Rejected rejection = compareField(resource, "durable", current.durable(), QueueRules.isDurable(requested));
+        Rejected rejection =
+                compareField(
+                        resource, "durable", current.durable(), QueueRules.isDurable(requested));
         if (rejection == null) {
-            rejection = compareField(resource, "auto_delete", current.autoDelete(), requested.autoDelete());
+            rejection =
+                    compareField(
+                            resource, "auto_delete", current.autoDelete(), requested.autoDelete());
         }
         for (String name : QueueArgument.supportedNames(current.type())) {
             if (rejection == null) {
@@ -78,7 +86,8 @@ public final class EquivalenceRules {
                 : arguments.get(name);
     }
 
-    private static @Nullable Rejected compareField(String resource, String name, Object current, Object requested) {
+    private static @Nullable Rejected compareField(
+            String resource, String name, Object current, Object requested) {
         return current.equals(requested)
                 ? null
                 : inequivalent(resource, name, "'" + requested + "'", "'" + current + "'");
@@ -90,7 +99,10 @@ public final class EquivalenceRules {
             return current == requested
                     ? null
                     : inequivalent(
-                            resource, name, FieldValueFormatter.describe(requested), FieldValueFormatter.describe(current));
+                            resource,
+                            name,
+                            FieldValueFormatter.describe(requested),
+                            FieldValueFormatter.describe(current));
         }
         return FieldNumbers.comparable(current).equals(FieldNumbers.comparable(requested))
                 ? null
@@ -101,7 +113,8 @@ public final class EquivalenceRules {
                         "'" + FieldValueFormatter.format(current) + "'");
     }
 
-    private static Rejected inequivalent(String resource, String name, String requested, String current) {
+    private static Rejected inequivalent(
+            String resource, String name, String requested, String current) {
         return new Rejected(
                 Reason.PRECONDITION_FAILED,
                 "inequivalent arg '%s' for %s: received %s but current is %s"

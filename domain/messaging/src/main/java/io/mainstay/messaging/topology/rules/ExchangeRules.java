@@ -28,7 +28,9 @@ public final class ExchangeRules {
     /// Returns the routing algorithm of an exchange type, or `null` if the type is unknown.
     public static @Nullable Routing routing(String type, FieldTable arguments) {
         if (type.equals(DELAYED)) {
-            return arguments.get(DELAYED_TYPE) instanceof String inner ? routingOfBasicType(inner) : null;
+            return arguments.get(DELAYED_TYPE) instanceof String inner
+                    ? routingOfBasicType(inner)
+                    : null;
         }
         return routingOfBasicType(type);
     }
@@ -113,11 +115,13 @@ public final class ExchangeRules {
             return preconditionFailed("hash-header and hash-property are mutually exclusive");
         }
         if (property != null && !HASH_PROPERTIES.contains(FieldValueFormatter.format(property))) {
-            return preconditionFailed("Unsupported property: " + FieldValueFormatter.format(property));
+            return preconditionFailed(
+                    "Unsupported property: " + FieldValueFormatter.format(property));
         }
         return header == null || header instanceof String
                 ? null
-                : preconditionFailed("hash-header must be a string, not " + FieldTypeNames.name(header));
+                : preconditionFailed(
+                        "hash-header must be a string, not " + FieldTypeNames.name(header));
     }
 
     private static Rejected preconditionFailed(String message) {

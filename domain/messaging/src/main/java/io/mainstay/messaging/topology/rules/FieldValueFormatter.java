@@ -32,7 +32,9 @@ final class FieldValueFormatter {
         return switch (value) {
             case String text -> "<<\"" + text + "\">>";
             case List<?> list ->
-                    list.stream().map(FieldValueFormatter::formatAsTerm).collect(Collectors.joining(",", "[", "]"));
+                    list.stream()
+                            .map(FieldValueFormatter::formatAsTerm)
+                            .collect(Collectors.joining(",", "[", "]"));
             default -> format(value);
         };
     }
@@ -41,6 +43,7 @@ final class FieldValueFormatter {
     static String describe(@Nullable Object value) {
         return value == null
                 ? "none"
-                : "the value '%s' of type '%s'".formatted(format(value), FieldTypeNames.name(value));
+                : "the value '%s' of type '%s'"
+                        .formatted(format(value), FieldTypeNames.name(value));
     }
 }

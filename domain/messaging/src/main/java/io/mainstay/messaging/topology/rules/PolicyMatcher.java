@@ -19,7 +19,8 @@ import java.util.Set;
 /// keys. Immutable.
 public final class PolicyMatcher {
 
-    private static final String NO_POLICY = "Policies do not apply to the queue of a delayed exchange";
+    private static final String NO_POLICY =
+            "Policies do not apply to the queue of a delayed exchange";
 
     public static final PolicyMatcher NONE = new PolicyMatcher(List.of());
 
@@ -64,7 +65,10 @@ public final class PolicyMatcher {
                                 Comparator.comparingInt(PolicyView::priority)
                                         .reversed()
                                         .thenComparing(PolicyView::name))
-                        .map(policy -> new CompiledPolicy(policy, BoundedPattern.of(policy.pattern())))
+                        .map(
+                                policy ->
+                                        new CompiledPolicy(
+                                                policy, BoundedPattern.of(policy.pattern())))
                         .toList());
     }
 

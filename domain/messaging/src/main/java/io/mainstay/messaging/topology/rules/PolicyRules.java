@@ -45,7 +45,10 @@ public final class PolicyRules {
     static {
         register("alternate-exchange", ArgumentValidators::string, "alternate exchange name");
         register("consumer-timeout", ArgumentValidators::notNegative, "consumer timeout");
-        register("consumer-disconnected-timeout", ArgumentValidators::notNegative, "consumer disconnected timeout");
+        register(
+                "consumer-disconnected-timeout",
+                ArgumentValidators::notNegative,
+                "consumer disconnected timeout");
         register("dead-letter-exchange", ArgumentValidators::string, "dead letter exchange name");
         register("dead-letter-routing-key", ArgumentValidators::string, "dead letter routing key");
         register(
@@ -56,7 +59,8 @@ public final class PolicyRules {
         register("expires", ArgumentValidators::positive, "queue expiry");
         register("max-length", ArgumentValidators::notNegative, "maximum length");
         register("max-length-bytes", ArgumentValidators::notNegative, "maximum length in bytes");
-        register("max-in-memory-length", ArgumentValidators::notNegative, "maximum memory in bytes");
+        register(
+                "max-in-memory-length", ArgumentValidators::notNegative, "maximum memory in bytes");
         register("max-in-memory-bytes", ArgumentValidators::notNegative, "maximum memory in bytes");
         register("queue-mode", ArgumentValidators.oneOf("", "default", "lazy"), "queue-mode value");
         register("queue-version", ArgumentValidators::version, "queue-version value");
@@ -67,7 +71,10 @@ public final class PolicyRules {
         register("delivery-limit", ArgumentValidators::integer, "delivery limit");
         register("max-age", ArgumentValidators::maxAge, "max age");
         register("stream-max-segment-size-bytes", ArgumentValidators::notNegative, "segment size");
-        register("stream-filter-size-bytes", ArgumentValidators::notNegative, "filter size. Valid range is 16-255");
+        register(
+                "stream-filter-size-bytes",
+                ArgumentValidators::notNegative,
+                "filter size. Valid range is 16-255");
         register("initial-cluster-size", ArgumentValidators::notNegative, "cluster size");
         register("target-group-size", ArgumentValidators::notNegative, "target group size");
         register(ReplicaCountRules.POLICY_KEY, ArgumentValidators::positive, "number of copies");
@@ -96,7 +103,8 @@ public final class PolicyRules {
 
     private PolicyRules() {}
 
-    private static void register(String key, QueueArgument.Validator validator, String description) {
+    private static void register(
+            String key, QueueArgument.Validator validator, String description) {
         SETTINGS.put(key, new Setting(validator, description));
     }
 
@@ -129,11 +137,15 @@ public final class PolicyRules {
             Setting setting = SETTINGS.get(key);
             if (setting == null || (operator && !OPERATOR_KEYS.contains(key))) {
                 return "[{%s,%s}] are not recognised policy settings"
-                        .formatted(FieldValueFormatter.formatAsTerm(key), FieldValueFormatter.formatAsTerm(entry.getValue()));
+                        .formatted(
+                                FieldValueFormatter.formatAsTerm(key),
+                                FieldValueFormatter.formatAsTerm(entry.getValue()));
             }
             if (setting.validator.validate(entry.getValue(), definition) != null) {
                 return "%s is not a valid %s"
-                        .formatted(FieldValueFormatter.formatAsTerm(entry.getValue()), setting.description);
+                        .formatted(
+                                FieldValueFormatter.formatAsTerm(entry.getValue()),
+                                setting.description);
             }
         }
         return null;

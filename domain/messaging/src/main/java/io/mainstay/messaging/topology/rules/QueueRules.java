@@ -52,7 +52,10 @@ public final class QueueRules {
         if (deadLetterExchange != null && !(deadLetterExchange instanceof String)) {
             return preconditionFailed(
                     "invalid type '%s' for arg '%s' in %s"
-                            .formatted(FieldTypeNames.name(deadLetterExchange), DEAD_LETTER_EXCHANGE, resource));
+                            .formatted(
+                                    FieldTypeNames.name(deadLetterExchange),
+                                    DEAD_LETTER_EXCHANGE,
+                                    resource));
         }
         Type type = QueueArgument.type(arguments);
         if (type == null) {
@@ -78,7 +81,8 @@ public final class QueueRules {
         return type == Type.CLASSIC ? null : validateReplicated(request, resource, type);
     }
 
-    private static @Nullable Rejected validateReplicated(DeclareQueue request, String resource, Type type) {
+    private static @Nullable Rejected validateReplicated(
+            DeclareQueue request, String resource, Type type) {
         if (request.autoDelete()) {
             return preconditionFailed("invalid property 'auto-delete' for " + resource);
         }
@@ -88,12 +92,15 @@ public final class QueueRules {
         if (!request.durable()) {
             return preconditionFailed("invalid property 'non-durable' for " + resource);
         }
-        String error = type == Type.STREAM ? QueueArgument.validateStreamSizes(request.arguments()) : null;
+        String error =
+                type == Type.STREAM ? QueueArgument.validateStreamSizes(request.arguments()) : null;
         if (error != null) {
             return preconditionFailed(error);
         }
         String topicError = TopicArgument.validate(request);
-        return topicError == null ? null : invalidArgument(TopicArgument.NAME, resource, topicError);
+        return topicError == null
+                ? null
+                : invalidArgument(TopicArgument.NAME, resource, topicError);
     }
 
     private static String typeError(FieldTable arguments) {
@@ -104,7 +111,8 @@ public final class QueueRules {
     }
 
     private static Rejected invalidArgument(String argument, String resource, String error) {
-        return preconditionFailed("invalid arg '%s' for %s: %s".formatted(argument, resource, error));
+        return preconditionFailed(
+                "invalid arg '%s' for %s: %s".formatted(argument, resource, error));
     }
 
     private static Rejected preconditionFailed(String message) {

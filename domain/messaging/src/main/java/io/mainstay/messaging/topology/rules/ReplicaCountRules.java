@@ -59,7 +59,10 @@ public final class ReplicaCountRules {
     public static boolean isClientLocal(DeclareQueue request, VhostView vhost) {
         Type type = QueueArgument.type(request.arguments());
         Object locator = request.arguments().get("x-" + LOCATOR);
-        PolicyView policy = locator != null || type == null ? null : effectivePolicy(vhost, request.name(), type);
+        PolicyView policy =
+                locator != null || type == null
+                        ? null
+                        : effectivePolicy(vhost, request.name(), type);
         if (policy != null) {
             locator = policy.definition().get(LOCATOR);
         }
@@ -69,7 +72,8 @@ public final class ReplicaCountRules {
     /// Skips pattern matching if no policy has a placement key, which is the case in most virtual
     /// hosts.
     private static @Nullable PolicyView effectivePolicy(VhostView vhost, String name, Type type) {
-        List<PolicyView> all = vhost.policies().stream().filter(candidate -> !candidate.operator()).toList();
+        List<PolicyView> all =
+                vhost.policies().stream().filter(candidate -> !candidate.operator()).toList();
         boolean relevant =
                 all.stream()
                         .flatMap(candidate -> candidate.definition().values().keySet().stream())

@@ -51,7 +51,9 @@ public final class TopologyChangeRules {
     private static @Nullable String findError(TopologyChange change) {
         return switch (change) {
             case DeclareExchange x ->
-                    firstError(validateNames(x.vhost(), x.name(), x.type()), validateTable(x.arguments()));
+                    firstError(
+                            validateNames(x.vhost(), x.name(), x.type()),
+                            validateTable(x.arguments()));
             case DeleteExchange x -> validateNames(x.vhost(), x.name());
             case DeclareQueue q ->
                     firstError(
@@ -86,7 +88,8 @@ public final class TopologyChangeRules {
                             BoundedPattern.validate(p.write()),
                             BoundedPattern.validate(p.read()));
             case DeleteTopicPermission p -> validateNames(p.user(), p.vhost(), p.exchange());
-            case PutPolicy p -> firstError(validateNames(p.vhost(), p.name()), validateTable(p.definition()));
+            case PutPolicy p ->
+                    firstError(validateNames(p.vhost(), p.name()), validateTable(p.definition()));
             case DeletePolicy p -> validateNames(p.vhost(), p.name());
             case PutVhostLimit l -> validateNames(l.vhost());
             case DeleteVhostLimit l -> validateNames(l.vhost());

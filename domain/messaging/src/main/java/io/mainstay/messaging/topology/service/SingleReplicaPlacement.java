@@ -23,7 +23,9 @@ record SingleReplicaPlacement(int localNode, Supplier<Set<Integer>> reachableNod
     /// Returns the node for the queue, or `null` if the queue is replicated or already exists.
     @Nullable Integer chooseNode(DeclareQueue request, TopologyView view) {
         VhostView vhost = view.vhost(request.vhost());
-        if (vhost == null || vhost.queue(request.name()) != null || !ReplicaCountRules.isSingleReplica(request, vhost)) {
+        if (vhost == null
+                || vhost.queue(request.name()) != null
+                || !ReplicaCountRules.isSingleReplica(request, vhost)) {
             return null;
         }
         return ReplicaCountRules.isClientLocal(request, vhost) ? localNode : leastLoadedNode(view);

@@ -17,14 +17,14 @@ import io.mainstay.messaging.api.TopologyOutcome.Unknown;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.topology.command.TopologyCommand;
+import io.mainstay.messaging.topology.command.TopologyCommand.ApplyChange;
 import io.mainstay.messaging.topology.command.TopologyCommand.Boot;
 import io.mainstay.messaging.topology.command.TopologyCommand.ConnectionClosed;
 import io.mainstay.messaging.topology.command.TopologyCommand.DeclareSingleReplicaQueue;
-import io.mainstay.messaging.topology.command.TopologyCommand.ApplyChange;
 import io.mainstay.messaging.topology.command.TopologyCommandCodec;
-import io.mainstay.messaging.topology.rules.TopologyChangeRules;
 import io.mainstay.messaging.topology.rules.EquivalenceRules;
 import io.mainstay.messaging.topology.rules.QueueRules;
+import io.mainstay.messaging.topology.rules.TopologyChangeRules;
 import io.mainstay.messaging.topology.state.TopologyMachine;
 
 import java.util.List;
@@ -60,7 +60,8 @@ public final class TopologyService implements Topology {
     public TopologyService(RaftGroup meta, int node, TopologyMachine machine) {
         this.meta = meta;
         this.commands =
-                new CommandBatcher<>(meta, MachineId.TOPOLOGY, MAX_PENDING_BYTES, new FailureMapper());
+                new CommandBatcher<>(
+                        meta, MachineId.TOPOLOGY, MAX_PENDING_BYTES, new FailureMapper());
         this.node = node;
         this.placement = new SingleReplicaPlacement(node, Set::of);
         this.machine = machine;
@@ -191,7 +192,8 @@ public final class TopologyService implements Topology {
 
         @Override
         public TopologyOutcome rejected(ProposalOutcome.Rejected rejection) {
-            return new Rejected(Reason.UNAVAILABLE, rejection.reason() + ": " + rejection.message());
+            return new Rejected(
+                    Reason.UNAVAILABLE, rejection.reason() + ": " + rejection.message());
         }
 
         @Override

@@ -7,10 +7,10 @@ import io.mainstay.messaging.api.TopologyChange.Unbind;
 import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyOutcome.Done;
 import io.mainstay.messaging.api.TopologyOutcome.Rejected;
+import io.mainstay.messaging.topology.rules.BindingPropertiesKey;
 import io.mainstay.messaging.topology.rules.BindingRules;
 import io.mainstay.messaging.topology.rules.ExchangeRules;
 import io.mainstay.messaging.topology.rules.RabbitResourceNames;
-import io.mainstay.messaging.topology.rules.BindingPropertiesKey;
 import io.mainstay.messaging.topology.rules.TopologyLimits;
 
 /// Applies bind and unbind requests to the topology state.
@@ -23,7 +23,8 @@ final class BindingChangeHandler {
     }
 
     TopologyOutcome bind(Bind request) {
-        if (involvesDefaultExchange(request.source(), request.destination(), request.toExchange())) {
+        if (involvesDefaultExchange(
+                request.source(), request.destination(), request.toExchange())) {
             return ExchangeRules.defaultExchangeRejection();
         }
         VhostState vhost = state.vhost(request.vhost());
@@ -32,13 +33,16 @@ final class BindingChangeHandler {
         }
         ExchangeView source = vhost.exchange(request.source());
         if (source == null) {
-            return TopologyRejections.notFound(RabbitResourceNames.exchange(request.vhost(), request.source()));
+            return TopologyRejections.notFound(
+                    RabbitResourceNames.exchange(request.vhost(), request.source()));
         }
         if (request.toExchange() && vhost.exchange(request.destination()) == null) {
-            return TopologyRejections.notFound(RabbitResourceNames.exchange(request.vhost(), request.destination()));
+            return TopologyRejections.notFound(
+                    RabbitResourceNames.exchange(request.vhost(), request.destination()));
         }
         if (!request.toExchange() && vhost.queue(request.destination()) == null) {
-            return TopologyRejections.notFound(RabbitResourceNames.queue(request.vhost(), request.destination()));
+            return TopologyRejections.notFound(
+                    RabbitResourceNames.queue(request.vhost(), request.destination()));
         }
         Rejected rejection = BindingRules.validate(source.routing(), request);
         if (rejection != null) {
@@ -57,14 +61,16 @@ final class BindingChangeHandler {
             return Done.UNCHANGED;
         }
         if (state.bindingCount() >= TopologyLimits.MAX_BINDINGS) {
-            return TopologyRejections.limitReached("a binding", "bindings", TopologyLimits.MAX_BINDINGS);
+            return TopologyRejections.limitReached(
+                    "a binding", "bindings", TopologyLimits.MAX_BINDINGS);
         }
         vhost.add(binding);
         return Done.CHANGED;
     }
 
     TopologyOutcome unbind(Unbind request) {
-        if (involvesDefaultExchange(request.source(), request.destination(), request.toExchange())) {
+        if (involvesDefaultExchange(
+                request.source(), request.destination(), request.toExchange())) {
             return ExchangeRules.defaultExchangeRejection();
         }
         VhostState vhost = state.vhost(request.vhost());
@@ -84,7 +90,8 @@ final class BindingChangeHandler {
         return Done.CHANGED;
     }
 
-    private static boolean involvesDefaultExchange(String source, String destination, boolean toExchange) {
+    private static boolean involvesDefaultExchange(
+            String source, String destination, boolean toExchange) {
         return source.isEmpty() || (toExchange && destination.isEmpty());
     }
 }

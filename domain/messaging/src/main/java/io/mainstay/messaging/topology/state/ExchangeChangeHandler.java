@@ -38,7 +38,10 @@ final class ExchangeChangeHandler {
         }
         ExchangeView current = vhost.exchange(request.name());
         if (rejection == null) {
-            rejection = current == null ? ExchangeRules.validate(request) : EquivalenceRules.compare(current, request);
+            rejection =
+                    current == null
+                            ? ExchangeRules.validate(request)
+                            : EquivalenceRules.compare(current, request);
         }
         if (rejection != null) {
             return rejection;
@@ -48,7 +51,8 @@ final class ExchangeChangeHandler {
         }
         if (state.exchangeCount() >= TopologyLimits.MAX_EXCHANGES) {
             String resource = RabbitResourceNames.exchange(request.vhost(), request.name());
-            return TopologyRejections.limitReached(resource, "exchanges", TopologyLimits.MAX_EXCHANGES);
+            return TopologyRejections.limitReached(
+                    resource, "exchanges", TopologyLimits.MAX_EXCHANGES);
         }
         vhost.add(newView(offset, request));
         return Done.CHANGED;

@@ -27,7 +27,11 @@ final class PermissionChangeHandler {
     TopologyOutcome put(PutPermission request) {
         PermissionView permission =
                 new PermissionView(
-                        request.user(), request.vhost(), request.configure(), request.write(), request.read());
+                        request.user(),
+                        request.vhost(),
+                        request.configure(),
+                        request.write(),
+                        request.read());
         return put(
                 request.vhost(),
                 state.permissions,
@@ -38,7 +42,11 @@ final class PermissionChangeHandler {
     TopologyOutcome put(PutTopicPermission request) {
         TopicPermissionView permission =
                 new TopicPermissionView(
-                        request.user(), request.vhost(), request.exchange(), request.write(), request.read());
+                        request.user(),
+                        request.vhost(),
+                        request.exchange(),
+                        request.write(),
+                        request.read());
         return put(
                 request.vhost(),
                 state.topicPermissions,
@@ -51,14 +59,16 @@ final class PermissionChangeHandler {
             return TopologyRejections.vhostNotFound(vhost);
         }
         if (!all.containsKey(key) && all.size() >= TopologyLimits.MAX_PERMISSIONS) {
-            return TopologyRejections.limitReached("a permission", "permissions", TopologyLimits.MAX_PERMISSIONS);
+            return TopologyRejections.limitReached(
+                    "a permission", "permissions", TopologyLimits.MAX_PERMISSIONS);
         }
         return recordChange(!permission.equals(all.put(key, permission)));
     }
 
     TopologyOutcome delete(DeletePermission request) {
         return recordChange(
-                state.permissions.remove(new PermissionKey(request.user(), request.vhost())) != null);
+                state.permissions.remove(new PermissionKey(request.user(), request.vhost()))
+                        != null);
     }
 
     TopologyOutcome delete(DeleteTopicPermission request) {

@@ -11,9 +11,9 @@ import io.mainstay.messaging.api.TopologyOutcome.Done;
 import io.mainstay.messaging.api.TopologyOutcome.Rejected;
 import io.mainstay.messaging.api.VhostLimit;
 import io.mainstay.messaging.topology.rules.EquivalenceRules;
-import io.mainstay.messaging.topology.rules.RabbitResourceNames;
 import io.mainstay.messaging.topology.rules.QueueArgument;
 import io.mainstay.messaging.topology.rules.QueueRules;
+import io.mainstay.messaging.topology.rules.RabbitResourceNames;
 import io.mainstay.messaging.topology.rules.TopologyLimits;
 
 import java.util.function.Supplier;

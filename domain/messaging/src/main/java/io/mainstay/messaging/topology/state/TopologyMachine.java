@@ -27,15 +27,15 @@ import io.mainstay.messaging.api.TopologyOutcome.Done;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.UserLimit;
 import io.mainstay.messaging.topology.command.TopologyCommand;
+import io.mainstay.messaging.topology.command.TopologyCommand.ApplyChange;
 import io.mainstay.messaging.topology.command.TopologyCommand.Boot;
 import io.mainstay.messaging.topology.command.TopologyCommand.ConnectionClosed;
 import io.mainstay.messaging.topology.command.TopologyCommand.DeclareSingleReplicaQueue;
-import io.mainstay.messaging.topology.command.TopologyCommand.ApplyChange;
 import io.mainstay.messaging.topology.command.TopologyCommandCodec;
-import io.mainstay.messaging.topology.view.VhostPermissionTable;
-import io.mainstay.messaging.topology.view.PersistentMap;
 import io.mainstay.messaging.topology.view.ImmutableTopologyView;
 import io.mainstay.messaging.topology.view.ImmutableVhostView;
+import io.mainstay.messaging.topology.view.PersistentMap;
+import io.mainstay.messaging.topology.view.VhostPermissionTable;
 
 import java.nio.ByteBuffer;
 import java.util.Collections;
@@ -111,9 +111,12 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
     public Applied<TopologyOutcome> apply(long offset, long timeMs, TopologyCommand command) {
         TopologyOutcome outcome =
                 switch (command) {
-                    case ApplyChange(int node, TopologyChange change) -> applyChange(offset, node, change);
+                    case ApplyChange(int node, TopologyChange change) ->
+                            applyChange(offset, node, change);
                     case DeclareSingleReplicaQueue(int node, DeclareQueue request) ->
-                            markChanged(request.vhost(), queues.declareSingleReplica(offset, node, request));
+                            markChanged(
+                                    request.vhost(),
+                                    queues.declareSingleReplica(offset, node, request));
                     case Boot(int node, boolean alone) -> vhosts.boot(node, alone);
                     case ConnectionClosed(String owner) -> queues.deleteExclusiveQueues(owner);
                 };
@@ -126,9 +129,11 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
 
     private TopologyOutcome applyChange(long offset, int node, TopologyChange change) {
         return switch (change) {
-            case DeclareExchange request -> markChanged(request.vhost(), exchanges.declare(offset, request));
+            case DeclareExchange request ->
+                    markChanged(request.vhost(), exchanges.declare(offset, request));
             case DeleteExchange request -> markChanged(request.vhost(), exchanges.delete(request));
-            case DeclareQueue request -> markChanged(request.vhost(), queues.declare(offset, node, request));
+            case DeclareQueue request ->
+                    markChanged(request.vhost(), queues.declare(offset, node, request));
             case DeleteQueue request -> markChanged(request.vhost(), queues.delete(request));
             case Bind request -> markChanged(request.vhost(), bindings.bind(request));
             case Unbind request -> markChanged(request.vhost(), bindings.unbind(request));
@@ -175,7 +180,8 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
         state.changedVhosts.clear();
         if (state.permissionsChanged) {
             permissionView =
-                    new VhostPermissionTable(state.permissions.values(), state.topicPermissions.values());
+                    new VhostPermissionTable(
+                            state.permissions.values(), state.topicPermissions.values());
             state.permissionsChanged = false;
         }
         if (state.userLimitsChanged) {
@@ -189,7 +195,8 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
     private Map<String, Map<UserLimit, Long>> copyUserLimits() {
         Map<String, Map<UserLimit, Long>> copy = new TreeMap<>();
         state.userLimits.forEach(
-                (user, byLimit) -> copy.put(user, Collections.unmodifiableMap(new EnumMap<>(byLimit))));
+                (user, byLimit) ->
+                        copy.put(user, Collections.unmodifiableMap(new EnumMap<>(byLimit))));
         return Collections.unmodifiableMap(copy);
     }
 

@@ -28,6 +28,7 @@ final class TopologyRejections {
     static Rejected limitReached(String resource, String kind, int limit) {
         return new Rejected(
                 Reason.UNAVAILABLE,
-                "cannot declare %s: the limit of %,d %s is reached".formatted(resource, limit, kind));
+                "cannot declare %s: the limit of %,d %s is reached"
+                        .formatted(resource, limit, kind));
     }
 }

@@ -15,8 +15,8 @@ import io.mainstay.messaging.api.VhostProfile;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.topology.command.TopologyFieldReader;
 import io.mainstay.messaging.topology.command.TopologyFieldWriter;
-import io.mainstay.messaging.topology.rules.ExchangeRules;
 import io.mainstay.messaging.topology.rules.BindingPropertiesKey;
+import io.mainstay.messaging.topology.rules.ExchangeRules;
 import io.mainstay.messaging.topology.state.TopologyState.PermissionKey;
 import io.mainstay.messaging.topology.state.TopologyState.TopicPermissionKey;
 import io.mainstay.messaging.topology.view.RoutedExchange;
@@ -129,7 +129,11 @@ final class TopologySnapshotCodec {
     private static void readProfiles(TopologyFieldReader in, TopologyState state) {
         for (int remaining = in.count(); remaining > 0; remaining--) {
             String name = in.text();
-            VhostState vhost = Check.present(state.vhost(name), "Topology snapshot has tags for unknown vhost '%s'", name);
+            VhostState vhost =
+                    Check.present(
+                            state.vhost(name),
+                            "Topology snapshot has tags for unknown vhost '%s'",
+                            name);
             List<String> tags = new ArrayList<>();
             for (int remainingTags = in.count(); remainingTags > 0; remainingTags--) {
                 tags.add(in.text());
@@ -228,7 +232,9 @@ final class TopologySnapshotCodec {
             case CLASSIC -> 0;
             case QUORUM -> 1;
             case STREAM -> 2;
-            case DELAYED -> throw new Check.InvariantViolation("A delay queue must be stored with its exchange, not as a queue");
+            case DELAYED ->
+                    throw new Check.InvariantViolation(
+                            "A delay queue must be stored with its exchange, not as a queue");
         };
     }
 
@@ -237,7 +243,9 @@ final class TopologySnapshotCodec {
             case 0 -> QueueView.Type.CLASSIC;
             case 1 -> QueueView.Type.QUORUM;
             case 2 -> QueueView.Type.STREAM;
-            default -> throw new Check.InvariantViolation("Topology snapshot has unknown queue type " + number);
+            default ->
+                    throw new Check.InvariantViolation(
+                            "Topology snapshot has unknown queue type " + number);
         };
     }
 
@@ -271,7 +279,10 @@ final class TopologySnapshotCodec {
         if (version > WITHOUT_INCARNATIONS) {
             for (int remaining = in.count(); remaining > 0; remaining--) {
                 String name = in.text();
-                Check.present(state.vhost(name), "Topology snapshot has an incarnation for unknown vhost '%s'", name)
+                Check.present(
+                                state.vhost(name),
+                                "Topology snapshot has an incarnation for unknown vhost '%s'",
+                                name)
                         .incarnation(in.number());
             }
         }
@@ -284,15 +295,27 @@ final class TopologySnapshotCodec {
     private static void readLimits(TopologyFieldReader in, TopologyState state) {
         for (int remaining = in.count(); remaining > 0; remaining--) {
             String name = in.text();
-            VhostState vhost = Check.present(state.vhost(name), "Topology snapshot has limits for unknown vhost '%s'", name);
+            VhostState vhost =
+                    Check.present(
+                            state.vhost(name),
+                            "Topology snapshot has limits for unknown vhost '%s'",
+                            name);
             String key = in.text();
-            VhostLimit limit = Check.present(VhostLimit.of(key), "Topology snapshot has unknown vhost limit '%s'", key);
+            VhostLimit limit =
+                    Check.present(
+                            VhostLimit.of(key),
+                            "Topology snapshot has unknown vhost limit '%s'",
+                            key);
             vhost.limits().put(limit, in.number());
         }
         for (int remaining = in.count(); remaining > 0; remaining--) {
             String user = in.text();
             String key = in.text();
-            UserLimit limit = Check.present(UserLimit.of(key), "Topology snapshot has unknown user limit '%s'", key);
+            UserLimit limit =
+                    Check.present(
+                            UserLimit.of(key),
+                            "Topology snapshot has unknown user limit '%s'",
+                            key);
             state.userLimits
                     .computeIfAbsent(user, name -> new EnumMap<>(UserLimit.class))
                     .put(limit, in.number());
@@ -342,7 +365,10 @@ final class TopologySnapshotCodec {
                 vhost,
                 name,
                 type,
-                Check.present(ExchangeRules.routing(type, arguments), "Topology snapshot has unknown exchange type %s", type),
+                Check.present(
+                        ExchangeRules.routing(type, arguments),
+                        "Topology snapshot has unknown exchange type %s",
+                        type),
                 type.equals(ExchangeRules.DELAYED)
                         ? ExchangeRules.delayQueue(
                                 in.number(), (int) in.number(), vhost, name, durable)

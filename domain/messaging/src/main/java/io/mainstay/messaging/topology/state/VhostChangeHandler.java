@@ -27,7 +27,8 @@ final class VhostChangeHandler {
         VhostState vhost = state.vhost(request.name());
         if (vhost == null) {
             if (state.vhosts.size() >= TopologyLimits.MAX_VHOSTS) {
-                return TopologyRejections.limitReached("a vhost", "vhosts", TopologyLimits.MAX_VHOSTS);
+                return TopologyRejections.limitReached(
+                        "a vhost", "vhosts", TopologyLimits.MAX_VHOSTS);
             }
             state.addVhost(request.name(), request.profile(), offset);
             return Done.CHANGED;
@@ -73,7 +74,8 @@ final class VhostChangeHandler {
         }
         if (before == null
                 && vhost.policies().count(request.operator()) >= TopologyLimits.MAX_POLICIES) {
-            return TopologyRejections.limitReached("a policy", "policies", TopologyLimits.MAX_POLICIES);
+            return TopologyRejections.limitReached(
+                    "a policy", "policies", TopologyLimits.MAX_POLICIES);
         }
         vhost.policies().put(policy);
         vhost.applyPolicies();

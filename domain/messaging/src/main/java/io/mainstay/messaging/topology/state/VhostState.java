@@ -8,10 +8,10 @@ import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.VhostLimit;
 import io.mainstay.messaging.api.VhostProfile;
 import io.mainstay.messaging.topology.view.BindingDestination;
-import io.mainstay.messaging.topology.view.PersistentMap;
-import io.mainstay.messaging.topology.view.ImmutableVhostView;
-import io.mainstay.messaging.topology.view.RoutedExchange;
 import io.mainstay.messaging.topology.view.BindingTarget;
+import io.mainstay.messaging.topology.view.ImmutableVhostView;
+import io.mainstay.messaging.topology.view.PersistentMap;
+import io.mainstay.messaging.topology.view.RoutedExchange;
 
 import org.jspecify.annotations.Nullable;
 
@@ -141,7 +141,8 @@ final class VhostState {
         BindingTarget target = target(binding);
         exchanges =
                 exchanges.with(
-                        binding.source(), requireExchange(binding.source()).with(binding, number, target));
+                        binding.source(),
+                        requireExchange(binding.source()).with(binding, number, target));
         BindingDestination destination = destination(binding);
         incoming = incoming.with(destination, bindingsTo(destination).with(binding, number));
         bindingCount++;
@@ -182,13 +183,17 @@ final class VhostState {
         bindingsTo(new BindingDestination(exchange, true))
                 .keys()
                 .forEach(binding -> detach(binding, unused));
-        requireExchange(exchange).bindings().keys().forEach(binding -> detach(binding, new ArrayDeque<>()));
+        requireExchange(exchange)
+                .bindings()
+                .keys()
+                .forEach(binding -> detach(binding, new ArrayDeque<>()));
         exchanges = exchanges.without(exchange);
         delayQueues = delayQueues.without(exchange);
     }
 
     private void detach(BindingView binding, Deque<String> unused) {
-        RoutedExchange updated = requireExchange(binding.source()).without(binding, target(binding));
+        RoutedExchange updated =
+                requireExchange(binding.source()).without(binding, target(binding));
         exchanges = exchanges.with(binding.source(), updated);
         BindingDestination destination = destination(binding);
         PersistentMap<BindingView, Long> remaining = bindingsTo(destination).without(binding);
@@ -226,7 +231,9 @@ final class VhostState {
             RoutedExchange source =
                     requireExchange(binding.source())
                             .retargeted(
-                                    binding, new BindingTarget.ToQueue(before), new BindingTarget.ToQueue(after));
+                                    binding,
+                                    new BindingTarget.ToQueue(before),
+                                    new BindingTarget.ToQueue(after));
             exchanges = exchanges.with(binding.source(), source);
         }
     }

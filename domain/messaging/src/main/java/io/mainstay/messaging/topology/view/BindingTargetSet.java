@@ -34,7 +34,8 @@ final class BindingTargetSet {
     BindingTargetSet with(BindingTarget target) {
         CountedTarget before = counted.get(target.key());
         int bindings = before == null ? 1 : before.bindings + 1;
-        return new BindingTargetSet(counted.with(target.key(), new CountedTarget(target, bindings)));
+        return new BindingTargetSet(
+                counted.with(target.key(), new CountedTarget(target, bindings)));
     }
 
     BindingTargetSet without(BindingTarget target) {
@@ -46,7 +47,8 @@ final class BindingTargetSet {
                 before.bindings == 1
                         ? counted.without(target.key())
                         : counted.with(
-                                target.key(), new CountedTarget(before.target, before.bindings - 1)));
+                                target.key(),
+                                new CountedTarget(before.target, before.bindings - 1)));
     }
 
     TargetArrays arrays() {

@@ -59,7 +59,8 @@ final class ConsistentHashRoutes implements ExchangeRoutes {
     }
 
     @Override
-    public void route(String routingKey, Supplier<FieldTable> headers, BindingTargetCollector collector) {
+    public void route(
+            String routingKey, Supplier<FieldTable> headers, BindingTargetCollector collector) {
         Ring buckets = ring;
         if (buckets == null) {
             buckets = Ring.of(byBinding.values());

@@ -20,7 +20,8 @@ record DirectRoutes(PersistentMap<String, BindingTargetSet> byKey) implements Ex
     public DirectRoutes without(BindingView binding, BindingTarget target) {
         String key = binding.routingKey();
         BindingTargetSet remaining = precomputedTargets(key).without(target);
-        return new DirectRoutes(remaining.isEmpty() ? byKey.without(key) : byKey.with(key, remaining));
+        return new DirectRoutes(
+                remaining.isEmpty() ? byKey.without(key) : byKey.with(key, remaining));
     }
 
     @Override
@@ -30,7 +31,8 @@ record DirectRoutes(PersistentMap<String, BindingTargetSet> byKey) implements Ex
     }
 
     @Override
-    public void route(String routingKey, Supplier<FieldTable> headers, BindingTargetCollector collector) {
+    public void route(
+            String routingKey, Supplier<FieldTable> headers, BindingTargetCollector collector) {
         collector.addAll(precomputedTargets(routingKey));
     }
 }

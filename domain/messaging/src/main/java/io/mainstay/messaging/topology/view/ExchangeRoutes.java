@@ -9,7 +9,12 @@ import org.jspecify.annotations.Nullable;
 import java.util.function.Supplier;
 
 /// The bindings of one exchange, indexed for its routing algorithm. Immutable.
-sealed interface ExchangeRoutes permits DirectRoutes, FanoutRoutes, TopicExchangeRoutes, HeaderRoutes, ConsistentHashRoutes {
+sealed interface ExchangeRoutes
+        permits DirectRoutes,
+                FanoutRoutes,
+                TopicExchangeRoutes,
+                HeaderRoutes,
+                ConsistentHashRoutes {
 
     /// Returns the empty routes for the exchange's type.
     static ExchangeRoutes of(ExchangeView exchange) {

@@ -26,7 +26,8 @@ record FanoutRoutes(BindingTargetSet all) implements ExchangeRoutes {
     }
 
     @Override
-    public void route(String routingKey, Supplier<FieldTable> headers, BindingTargetCollector collector) {
+    public void route(
+            String routingKey, Supplier<FieldTable> headers, BindingTargetCollector collector) {
         collector.addAll(all);
     }
 }

@@ -26,7 +26,8 @@ record HeaderBindingMatcher(boolean matchAll, List<HeaderCondition> conditions) 
         for (Map.Entry<String, Object> argument : arguments.values().entrySet()) {
             String name = argument.getKey();
             if (withX ? !name.equals(X_MATCH) : !name.startsWith("x-")) {
-                conditions.add(new HeaderCondition(name, FieldNumbers.comparable(argument.getValue())));
+                conditions.add(
+                        new HeaderCondition(name, FieldNumbers.comparable(argument.getValue())));
             }
         }
         return new HeaderBindingMatcher(!match.startsWith("any"), List.copyOf(conditions));

@@ -25,7 +25,8 @@ final class HeaderRoutes implements ExchangeRoutes {
 
     @Override
     public HeaderRoutes with(BindingView binding, long number, BindingTarget target) {
-        CompiledBinding compiled = new CompiledBinding(HeaderBindingMatcher.of(binding.arguments()), target);
+        CompiledBinding compiled =
+                new CompiledBinding(HeaderBindingMatcher.of(binding.arguments()), target);
         return new HeaderRoutes(byBinding.with(binding, compiled));
     }
 
@@ -35,7 +36,8 @@ final class HeaderRoutes implements ExchangeRoutes {
     }
 
     @Override
-    public void route(String routingKey, Supplier<FieldTable> headers, BindingTargetCollector collector) {
+    public void route(
+            String routingKey, Supplier<FieldTable> headers, BindingTargetCollector collector) {
         List<CompiledBinding> compiled = cachedBindings;
         if (compiled == null) {
             compiled = List.copyOf(byBinding.values());

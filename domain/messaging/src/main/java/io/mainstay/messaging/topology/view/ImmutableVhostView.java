@@ -121,7 +121,8 @@ public final class ImmutableVhostView implements VhostView {
     }
 
     @Override
-    public void diffQueues(VhostView before, Consumer<QueueView> removed, Consumer<QueueView> added) {
+    public void diffQueues(
+            VhostView before, Consumer<QueueView> removed, Consumer<QueueView> added) {
         ImmutableVhostView earlier = (ImmutableVhostView) before;
         queues.diff(earlier.queues, removed, added);
         delayQueues.diff(earlier.delayQueues, removed, added);

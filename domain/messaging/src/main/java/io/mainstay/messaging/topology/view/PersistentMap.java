@@ -196,7 +196,8 @@ public final class PersistentMap<K, V> {
             return replaced(index, insertIntoSlot(slots[index], hash, shift, key, value));
         }
 
-        private static Object insertIntoSlot(Object existing, int hash, int shift, Object key, Object value) {
+        private static Object insertIntoSlot(
+                Object existing, int hash, int shift, Object key, Object value) {
             if (existing instanceof Node node) {
                 return node.with(hash, shift + BITS, key, value);
             }

@@ -29,7 +29,8 @@ public record RoutedExchange(
     }
 
     /// Returns a copy in which one binding leads to a newer view of the same queue.
-    public RoutedExchange retargeted(BindingView binding, BindingTarget before, BindingTarget after) {
+    public RoutedExchange retargeted(
+            BindingView binding, BindingTarget before, BindingTarget after) {
         long number = Check.present(bindings.get(binding), "Binding %s does not exist", binding);
         return new RoutedExchange(
                 view, routes.without(binding, before).with(binding, number, after), bindings);

@@ -33,7 +33,8 @@ record TopicExchangeRoutes(Node root) implements ExchangeRoutes {
     }
 
     @Override
-    public void route(String routingKey, Supplier<FieldTable> headers, BindingTargetCollector collector) {
+    public void route(
+            String routingKey, Supplier<FieldTable> headers, BindingTargetCollector collector) {
         TrieWalk walk = new TrieWalk();
         walk.enter(root);
         for (String word : splitWords(routingKey)) {
@@ -89,7 +90,9 @@ record TopicExchangeRoutes(Node root) implements ExchangeRoutes {
             if (activeHashNodeSet == null && activeHashNodes.size() > LINEAR_SCAN_LIMIT) {
                 activeHashNodeSet = new HashSet<>(activeHashNodes);
             }
-            return activeHashNodeSet == null ? activeHashNodes.contains(node) : activeHashNodeSet.contains(node);
+            return activeHashNodeSet == null
+                    ? activeHashNodes.contains(node)
+                    : activeHashNodeSet.contains(node);
         }
 
         void consume(String word) {
@@ -116,7 +119,8 @@ record TopicExchangeRoutes(Node root) implements ExchangeRoutes {
     }
 
     static final class Node {
-        static final Node EMPTY = new Node(PersistentMap.empty(), null, null, BindingTargetSet.NONE);
+        static final Node EMPTY =
+                new Node(PersistentMap.empty(), null, null, BindingTargetSet.NONE);
 
         private final PersistentMap<String, Node> words;
         private final @Nullable Node star;

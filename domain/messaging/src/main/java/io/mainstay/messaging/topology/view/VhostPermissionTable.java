@@ -29,7 +29,8 @@ public final class VhostPermissionTable {
     private final Map<String, Map<String, CompiledPermission>> compiled = new HashMap<>();
 
     /// By user, virtual host, then exchange.
-    private final Map<String, Map<String, Map<String, CompiledPermission>>> compiledTopics = new HashMap<>();
+    private final Map<String, Map<String, Map<String, CompiledPermission>>> compiledTopics =
+            new HashMap<>();
 
     /// @param permissions sorted
     /// @param topicPermissions sorted
@@ -43,7 +44,8 @@ public final class VhostPermissionTable {
                     .put(each.vhost(), CompiledPermission.of(each));
         }
         for (TopicPermissionView each : this.topicPermissions) {
-            compiledTopics.computeIfAbsent(each.user(), user -> new HashMap<>())
+            compiledTopics
+                    .computeIfAbsent(each.user(), user -> new HashMap<>())
                     .computeIfAbsent(each.vhost(), vhost -> new HashMap<>())
                     .put(each.exchange(), CompiledPermission.of(each));
         }

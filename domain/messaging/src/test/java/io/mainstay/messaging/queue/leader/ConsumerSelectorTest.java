@@ -91,7 +91,8 @@ class ConsumerSelectorTest {
                         window,
                         new StreamOffset.Next());
         ConsumerHandle handle =
-                new ConsumerHandle(group.dispatcher, group.queue, spec, NO_OP_LISTENER, outbox, null);
+                new ConsumerHandle(
+                        group.dispatcher, group.queue, spec, NO_OP_LISTENER, outbox, null);
         QueueConsumerState consumer = new QueueConsumerState(handle, spec, NO_OP_LISTENER, outbox);
         consumers.add(consumer);
         return consumer;

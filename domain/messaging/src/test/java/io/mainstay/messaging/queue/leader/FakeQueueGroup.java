@@ -1,10 +1,10 @@
 package io.mainstay.messaging.queue.leader;
 
-import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.GroupInfo;
-import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.kernel.group.Proposal;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.messaging.api.OutgoingMessage;
 import io.mainstay.messaging.api.QueueSession;
@@ -17,9 +17,9 @@ import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.flow.ThrottledQueues;
+import io.mainstay.messaging.queue.ingress.ProposalBufferPool;
 import io.mainstay.messaging.queue.ingress.QueueCommandLog;
 import io.mainstay.messaging.queue.ingress.QueueIngress;
-import io.mainstay.messaging.queue.ingress.ProposalBufferPool;
 import io.mainstay.messaging.queue.ingress.UploadIdGenerator;
 import io.mainstay.messaging.queue.session.QueueGroupAccess;
 import io.mainstay.messaging.queue.session.RoutingQueueSession;
@@ -42,7 +42,8 @@ final class FakeQueueGroup implements RaftGroup, DispatcherContext, QueueGroupAc
     private final TopologyFixture topology = new TopologyFixture(1);
     private final ThrottledQueues throttledQueues = new ThrottledQueues();
     private final QueueIngress ingress =
-            new QueueIngress(QueueCommandLog.of(this), new ProposalBufferPool(), new UploadIdGenerator(1));
+            new QueueIngress(
+                    QueueCommandLog.of(this), new ProposalBufferPool(), new UploadIdGenerator(1));
 
     /// The proposed commands other than publishes.
     final List<QueueCommand> controlCommands = new ArrayList<>();
@@ -70,7 +71,8 @@ final class FakeQueueGroup implements RaftGroup, DispatcherContext, QueueGroupAc
     }
 
     FakeQueueGroup(boolean autoDelete, FieldTable arguments) {
-        topology.assertApplied(new DeclareQueue(TopologyFixture.VHOST, "orders", true, autoDelete, "", arguments));
+        topology.assertApplied(
+                new DeclareQueue(TopologyFixture.VHOST, "orders", true, autoDelete, "", arguments));
         queue = topology.queue("orders");
         dispatcher = new QueueDispatcher(this, machine, this);
         machine.setListener(dispatcher);
@@ -112,7 +114,9 @@ final class FakeQueueGroup implements RaftGroup, DispatcherContext, QueueGroupAc
     @Override
     public void propose(Proposal proposal) {
         proposal.completion()
-                .onComplete(new ProposalOutcome.Rejected(ProposalOutcome.Reason.UNAVAILABLE, "out of service"));
+                .onComplete(
+                        new ProposalOutcome.Rejected(
+                                ProposalOutcome.Reason.UNAVAILABLE, "out of service"));
     }
 
     @Override
@@ -136,7 +140,8 @@ final class FakeQueueGroup implements RaftGroup, DispatcherContext, QueueGroupAc
     void failReads() {
         List<Read> all = List.copyOf(reads);
         reads.clear();
-        ProposalOutcome outcome = new ProposalOutcome.Rejected(ProposalOutcome.Reason.UNAVAILABLE, "no leader");
+        ProposalOutcome outcome =
+                new ProposalOutcome.Rejected(ProposalOutcome.Reason.UNAVAILABLE, "no leader");
         all.forEach(read -> read.failed.accept(outcome));
     }
 
@@ -203,7 +208,10 @@ final class FakeQueueGroup implements RaftGroup, DispatcherContext, QueueGroupAc
 
     @Override
     public void proposeControl(
-            int group, List<QueueCommand> commands, Durability level, Consumer<ProposalOutcome> done) {
+            int group,
+            List<QueueCommand> commands,
+            Durability level,
+            Consumer<ProposalOutcome> done) {
         controlCommands.addAll(commands);
         ingress.proposeControl(commands, level, done);
     }

@@ -81,7 +81,9 @@ class InaccessibleQueueTest {
                 rejection -> events.add("inspect: " + rejection));
         session.purge(group.queue, outcome -> events.add("purge: " + outcome));
         session.delete(group.queue, false, false, outcome -> events.add("delete: " + outcome));
-        var one = new Transaction.PendingSettlement(group.queue, null, 0, QueueSession.Settlement.ACK);
+        var one =
+                new Transaction.PendingSettlement(
+                        group.queue, null, 0, QueueSession.Settlement.ACK);
         session.commit(
                 new Transaction(List.of(), List.of(one)), done -> events.add("commit: " + done));
     }

@@ -23,7 +23,8 @@ class LaggingStreamReplicaTest {
     private final FakeQueueGroup group =
             new FakeQueueGroup(false, new FieldTable(Map.of("x-queue-type", "stream")));
 
-    private final StreamReplicaSession session = new StreamReplicaSession(group.dispatcher, Runnable::run);
+    private final StreamReplicaSession session =
+            new StreamReplicaSession(group.dispatcher, Runnable::run);
     private final List<String> events = new ArrayList<>();
 
     private QueueConsumer read(StreamOffset from) {

@@ -29,7 +29,13 @@ class DeferredProposalsTest {
     private final DeferredTasks deferredTasks = new DeferredTasks(() -> nowMs);
     private final ServedSession session =
             new ServedSession(
-                    new Leader(), GROUP, null, Runnable::run, deferredTasks, responses::add, () -> {});
+                    new Leader(),
+                    GROUP,
+                    null,
+                    Runnable::run,
+                    deferredTasks,
+                    responses::add,
+                    () -> {});
 
     private final class Leader implements ServedSessionManager.Backend {
         @Override

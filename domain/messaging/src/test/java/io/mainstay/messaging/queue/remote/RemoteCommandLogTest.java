@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.Proposal;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.queue.state.PublishReply;
 
 import org.junit.jupiter.api.Test;
@@ -18,14 +18,16 @@ import java.util.List;
 /// Tests publishes that are forwarded to a leader whose disk becomes full.
 class RemoteCommandLogTest implements SessionLink, QueueClusterView {
 
-    private static final ProposalOutcome FULL = new ProposalOutcome.Rejected(ProposalOutcome.Reason.DISK_FULL, "full");
+    private static final ProposalOutcome FULL =
+            new ProposalOutcome.Rejected(ProposalOutcome.Reason.DISK_FULL, "full");
     private static final ProposalOutcome STORED =
             new ProposalOutcome.Applied(7, List.of(PublishReply.STORED, PublishReply.STORED));
 
     private final List<SessionRequest.Propose> sent = new ArrayList<>();
     private final List<String> completed = new ArrayList<>();
     private final RemoteCommandLog log =
-            new RemoteCommandLog(new RemoteSessionManager(this, this, 1, () -> 0, 60_000), GroupKind.DATA.id(1));
+            new RemoteCommandLog(
+                    new RemoteSessionManager(this, this, 1, () -> 0, 60_000), GroupKind.DATA.id(1));
 
     private void publish(String... names) {
         for (String name : names) {
@@ -73,7 +75,8 @@ class RemoteCommandLogTest implements SessionLink, QueueClusterView {
 
     @Override
     public void sendRequest(int node, ByteBuffer frame) {
-        if (SessionRequestCodec.decode(new FrameSplitter().reassemble(frame).bytes()) instanceof SessionRequest.Propose propose) {
+        if (SessionRequestCodec.decode(new FrameSplitter().reassemble(frame).bytes())
+                instanceof SessionRequest.Propose propose) {
             sent.add(propose);
         }
     }

@@ -82,7 +82,11 @@ class MultiGroupCommitTest {
     }
 
     private void commit(List<PendingPublish> messages, List<PendingSettlement> settles) {
-        new MultiGroupCommit(this::leader, new Transaction(messages, settles), Runnable::run, results::add)
+        new MultiGroupCommit(
+                        this::leader,
+                        new Transaction(messages, settles),
+                        Runnable::run,
+                        results::add)
                 .start();
     }
 

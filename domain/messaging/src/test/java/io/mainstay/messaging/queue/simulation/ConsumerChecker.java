@@ -4,8 +4,8 @@ import static io.mainstay.kernel.group.SimHost.require;
 
 import io.mainstay.kernel.group.SimHost;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.queue.simulation.SimTopology.Kind;
 import io.mainstay.messaging.queue.simulation.SimTopology.DeletionCause;
+import io.mainstay.messaging.queue.simulation.SimTopology.Kind;
 
 import org.jspecify.annotations.Nullable;
 
@@ -86,7 +86,8 @@ final class ConsumerChecker {
     // --- unacked messages -----------------------------------------------------------------------
 
     void onDelivered(SimHost host, long owner, QueueView queue, long sequence) {
-        Ownership fresh = new Ownership(owner, host.node(), host.leadingTerm(queue.group()), host.nanos());
+        Ownership fresh =
+                new Ownership(owner, host.node(), host.leadingTerm(queue.group()), host.nanos());
         Ownership before = ownerships.put(new MessageKey(queue.id(), sequence), fresh);
         require(
                 before == null
@@ -141,7 +142,8 @@ final class ConsumerChecker {
         long unusedMs =
                 (host.nanos() - usedNanos.getOrDefault(queue.id(), 0L) + MAX_ROUND_TRIP_NANOS) / MS;
         return topology.deletionCauseOf(queue.id()) == DeletionCause.EXPIRED
-                        && unusedMs < SimTopology.EXPIRES_MS - SimTopology.MAX_CLOCK_SKEW_MS * 7 / 10
+                        && unusedMs
+                                < SimTopology.EXPIRES_MS - SimTopology.MAX_CLOCK_SKEW_MS * 7 / 10
                 ? "%s was used %d ms ago and goes".formatted(queue.name(), unusedMs)
                 : null;
     }

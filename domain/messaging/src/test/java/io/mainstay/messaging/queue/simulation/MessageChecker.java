@@ -279,7 +279,11 @@ final class MessageChecker {
     private SentMessage checkContent(QueueView queue, Delivery delivery) {
         ByteBuffer body = delivery.message().body();
         String location = describe(queue, delivery);
-        require(body.remaining() >= Long.BYTES, "%s: a body of %d bytes", location, body.remaining());
+        require(
+                body.remaining() >= Long.BYTES,
+                "%s: a body of %d bytes",
+                location,
+                body.remaining());
         long id = body.getLong(body.position());
         SentMessage message = sent.get(id);
         require(message != null, "%s: nobody sent message %d", location, id);
@@ -333,7 +337,8 @@ final class MessageChecker {
         return message;
     }
 
-    private void checkRedelivery(SimHost host, QueueView queue, Delivery delivery, long id, String location) {
+    private void checkRedelivery(
+            SimHost host, QueueView queue, Delivery delivery, long id, String location) {
         String where =
                 "node %d in term %d at %d ms%s"
                         .formatted(
@@ -343,7 +348,8 @@ final class MessageChecker {
                                 delivery.redelivered() ? ", marked" : "");
         int term = host.leadingTerm(queue.group());
         DeliveryRecord fresh = new DeliveryRecord(id, where, host.nanos(), term);
-        DeliveryRecord before = deliveries.putIfAbsent(new MessageKey(queue.id(), delivery.sequence()), fresh);
+        DeliveryRecord before =
+                deliveries.putIfAbsent(new MessageKey(queue.id(), delivery.sequence()), fresh);
         checkNotDuplicated(queue, delivery, id, location);
         if (!delivery.redelivered()) {
             checkNotPurged(host, queue, delivery, location);
@@ -463,7 +469,8 @@ final class MessageChecker {
     void onAcked(SimHost host, int term, QueueView queue, long sequence) {
         counts.acked++;
         if (term >= 0 && term == host.leadingTerm(queue.group())) {
-            DeliveryRecord seen = Objects.requireNonNull(deliveries.get(new MessageKey(queue.id(), sequence)));
+            DeliveryRecord seen =
+                    Objects.requireNonNull(deliveries.get(new MessageKey(queue.id(), sequence)));
             seen.ackedAtNode = host.node();
             seen.ackedInTerm = term;
         }
@@ -473,7 +480,8 @@ final class MessageChecker {
     void onCommitted(SimHost host, int term, QueueView queue, long sequence) {
         counts.commits++;
         if (term >= 0 && term == host.leadingTerm(queue.group())) {
-            Objects.requireNonNull(deliveries.get(new MessageKey(queue.id(), sequence))).committedInTerm =
+            Objects.requireNonNull(deliveries.get(new MessageKey(queue.id(), sequence)))
+                            .committedInTerm =
                     term;
         }
     }

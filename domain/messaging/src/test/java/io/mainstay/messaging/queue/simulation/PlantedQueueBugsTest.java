@@ -115,7 +115,9 @@ class PlantedQueueBugsTest {
         /// The messages of a deleted queue remain.
         DELETED_QUEUE_STAYS(
                 1,
-                () -> QueueBugInjector.commands(command -> command instanceof Delete ? null : command),
+                () ->
+                        QueueBugInjector.commands(
+                                command -> command instanceof Delete ? null : command),
                 "is deleted and still there"),
         AUTO_DELETE_FORGOTTEN(
                 1,
@@ -129,17 +131,29 @@ class PlantedQueueBugsTest {
                 "has lost its last consumer and is there"),
         EXPIRES_TOO_EARLY(
                 1,
-                () -> QueueBugInjector.settings(settings -> settings.expiresMs() < 0 ? settings : withShortExpiry(settings)),
+                () ->
+                        QueueBugInjector.settings(
+                                settings ->
+                                        settings.expiresMs() < 0
+                                                ? settings
+                                                : withShortExpiry(settings)),
                 "ms ago and goes"),
         /// The consumer timeout never fires.
         TIMEOUT_FORGOTTEN(
-                1, () -> QueueBugInjector.settings(PlantedQueueBugsTest::withoutConsumerTimeout), "and was not told"),
+                1,
+                () -> QueueBugInjector.settings(PlantedQueueBugsTest::withoutConsumerTimeout),
+                "and was not told"),
         /// Single active consumer is ignored: two consumers are served at once, or messages arrive
         /// out of order.
         SINGLE_ACTIVE_FORGOTTEN(
-                1, () -> QueueBugInjector.settings(PlantedQueueBugsTest::withoutSingleActive), "single-"),
+                1,
+                () -> QueueBugInjector.settings(PlantedQueueBugsTest::withoutSingleActive),
+                "single-"),
         /// A delayed message is due too early.
-        DELAY_CUT(1, () -> QueueBugInjector.commands(PlantedQueueBugsTest::shortenDelay), "comes too early"),
+        DELAY_CUT(
+                1,
+                () -> QueueBugInjector.commands(PlantedQueueBugsTest::shortenDelay),
+                "comes too early"),
         /// A retried idempotent publish is stored again.
         PUBLISH_DEDUP_SKIPPED(
                 3,
@@ -160,7 +174,9 @@ class PlantedQueueBugsTest {
         /// A proposal that a node retries for lack of a response is applied again.
         PROPOSAL_DEDUP_SKIPPED(
                 1,
-                () -> QueueBugInjector.commands(command -> command instanceof Numbered ? null : command),
+                () ->
+                        QueueBugInjector.commands(
+                                command -> command instanceof Numbered ? null : command),
                 " twice, as number "),
         /// A new proposal is mistaken for a retry.
         WRONG_REPEATS(

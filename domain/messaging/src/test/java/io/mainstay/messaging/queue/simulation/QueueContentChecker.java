@@ -8,8 +8,8 @@ import io.mainstay.messaging.queue.command.QueueCommand.Held;
 import io.mainstay.messaging.queue.command.QueueCommand.Once;
 import io.mainstay.messaging.queue.command.QueueCommand.Publish;
 import io.mainstay.messaging.queue.command.QueueCommand.PublishChunked;
-import io.mainstay.messaging.queue.state.QueueEntry;
 import io.mainstay.messaging.queue.state.PriorityLevel;
+import io.mainstay.messaging.queue.state.QueueEntry;
 
 import org.jspecify.annotations.Nullable;
 
@@ -68,7 +68,8 @@ final class QueueContentChecker {
                             bytes.getLong(bytes.limit() - publish.bodyBytes()));
             case Chunk(long process, long upload, long _, int length) ->
                     uploads.putIfAbsent(
-                            new Upload(group, process, upload), bytes.getLong(bytes.limit() - length));
+                            new Upload(group, process, upload),
+                            bytes.getLong(bytes.limit() - length));
             case PublishChunked publish -> {
                 Long id = uploads.get(new Upload(group, publish.part(), publish.upload()));
                 if (id != null) {

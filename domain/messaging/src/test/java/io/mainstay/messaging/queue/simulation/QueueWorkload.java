@@ -5,12 +5,12 @@ import static io.mainstay.kernel.group.SimHost.require;
 import io.mainstay.kernel.blocks.FileBlockStore;
 import io.mainstay.kernel.group.LedgerWorkload;
 import io.mainstay.kernel.group.SimHost;
-import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.SimWorkload;
+import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.queue.command.MessageSequence;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.Truncate;
-import io.mainstay.messaging.queue.command.MessageSequence;
 import io.mainstay.messaging.queue.simulation.SimTopology.DeletionCause;
 import io.mainstay.messaging.queue.state.DelayedExchangeState;
 import io.mainstay.messaging.queue.state.PriorityLevel;
@@ -277,7 +277,11 @@ final class QueueWorkload implements SimWorkload {
                     long from = alreadyRecorded ? level.tail() : recordedUpTo.getOrDefault(key, 0L);
                     for (long n = from; n < level.tail(); n++) {
                         contents()
-                                .onStored(group, queue.id(), MessageSequence.of(number, n), level.entry(n));
+                                .onStored(
+                                        group,
+                                        queue.id(),
+                                        MessageSequence.of(number, n),
+                                        level.entry(n));
                     }
                     recordedUpTo.put(key, level.tail());
                 }
@@ -442,7 +446,10 @@ final class QueueWorkload implements SimWorkload {
             for (int group = 1; group <= DATA_GROUPS; group++) {
                 left.append(
                         "  node %d group %d, up to %d:"
-                                .formatted(broker.host.node(), group, broker.host.publishedOffset(group)));
+                                .formatted(
+                                        broker.host.node(),
+                                        group,
+                                        broker.host.publishedOffset(group)));
                 for (QueueState queue : broker.machine(group).queues()) {
                     if (queue.messages() > 0) {
                         left.append(
@@ -469,6 +476,8 @@ final class QueueWorkload implements SimWorkload {
                 left.append(System.lineSeparator());
             }
         }
-        return left + "never delivered: " + messageChecker.missing().stream().map(SentMessage::id).toList();
+        return left
+                + "never delivered: "
+                + messageChecker.missing().stream().map(SentMessage::id).toList();
     }
 }

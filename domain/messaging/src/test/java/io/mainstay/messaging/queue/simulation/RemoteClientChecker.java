@@ -35,7 +35,8 @@ final class RemoteClientChecker {
 
     void onDelivered(SimRemoteSubscription to, QueueView queue, Delivery delivery) {
         long sequence = delivery.sequence();
-        Ownership before = ownerships.put(new MessageKey(queue.id(), sequence), new Ownership(to, false));
+        Ownership before =
+                ownerships.put(new MessageKey(queue.id(), sequence), new Ownership(to, false));
         if (before == null) {
             if (topology.kindOf(queue.id()) == SimTopology.Kind.FAR_SINGLE) {
                 Long last = latest.put(queue.id(), sequence);

@@ -16,19 +16,19 @@ import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.flow.ThrottledQueues;
+import io.mainstay.messaging.queue.ingress.ProposalBufferPool;
 import io.mainstay.messaging.queue.ingress.QueueCommandLog;
 import io.mainstay.messaging.queue.ingress.QueueIngress;
-import io.mainstay.messaging.queue.ingress.ProposalBufferPool;
 import io.mainstay.messaging.queue.ingress.UploadIdGenerator;
-import io.mainstay.messaging.queue.leader.QueueDispatcher;
 import io.mainstay.messaging.queue.leader.DispatcherContext;
 import io.mainstay.messaging.queue.leader.LeaderSession;
 import io.mainstay.messaging.queue.leader.LocalQueueSession;
-import io.mainstay.messaging.queue.remote.UnackedRecovery;
-import io.mainstay.messaging.queue.remote.RemoteSessionManager;
+import io.mainstay.messaging.queue.leader.QueueDispatcher;
 import io.mainstay.messaging.queue.remote.QueueClusterView;
+import io.mainstay.messaging.queue.remote.RemoteSessionManager;
 import io.mainstay.messaging.queue.remote.ServedSessionManager;
 import io.mainstay.messaging.queue.remote.SessionLink;
+import io.mainstay.messaging.queue.remote.UnackedRecovery;
 import io.mainstay.messaging.queue.session.QueueGroupAccess;
 import io.mainstay.messaging.queue.session.RoutingQueueSession;
 import io.mainstay.messaging.queue.state.QueueMachine;
@@ -83,7 +83,11 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
     private TopologyView visibleTopology;
 
     /// @param machines the state machines of the data groups
-    SimBroker(SimHost host, QueueWorkload workload, List<QueueMachine> machines, QueueBugInjector injector) {
+    SimBroker(
+            SimHost host,
+            QueueWorkload workload,
+            List<QueueMachine> machines,
+            QueueBugInjector injector) {
         this.injector = injector;
         this.host = host;
         this.workload = workload;
@@ -107,7 +111,11 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
                         this::monotonicMs);
         replicaSessions =
                 new RemoteSessionManager(
-                        link, new LocalReplicaView(), host.random().nextLong(), this::monotonicMs, 0);
+                        link,
+                        new LocalReplicaView(),
+                        host.random().nextLong(),
+                        this::monotonicMs,
+                        0);
         served =
                 new ServedSessionManager(
                         link,
@@ -193,7 +201,8 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
 
         @Override
         public boolean knowsQueues(int group, long newestQueue, long revision) {
-            return newestQueue <= dispatcher(group).newestQueue() || revision <= visibleTopology.revision();
+            return newestQueue <= dispatcher(group).newestQueue()
+                    || revision <= visibleTopology.revision();
         }
 
         @Override
@@ -271,7 +280,8 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
     /// Opens a session that reads from the local replica, regardless of the leader. If the replica
     /// cannot serve reads, the session receives nothing more.
     QueueSession openToReadReplica() {
-        return new RoutingQueueSession(new ReplicaGroupAccess(), injector.reader(host.eventLoop(MAX_TASK_DELAY_NANOS)));
+        return new RoutingQueueSession(
+                new ReplicaGroupAccess(), injector.reader(host.eventLoop(MAX_TASK_DELAY_NANOS)));
     }
 
     private final class ReplicaGroupAccess implements QueueGroupAccess {
@@ -321,7 +331,9 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
         known.update(visibleTopology)
                 .forEach(
                         (group, difference) -> {
-                            difference.deletedIds().forEach(id -> deletedAtNanos.put(id, host.nanos()));
+                            difference
+                                    .deletedIds()
+                                    .forEach(id -> deletedAtNanos.put(id, host.nanos()));
                             dispatcher(group)
                                     .onTopologyChanged(
                                             difference.changed().stream()
@@ -332,7 +344,8 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
                                     ConsumerChecker.MAX_ROUND_TRIP_NANOS,
                                     () ->
                                             workload.consumers()
-                                                    .onQueuesDeleted(host, difference.deletedIds(), group));
+                                                    .onQueuesDeleted(
+                                                            host, difference.deletedIds(), group));
                         });
     }
 
@@ -398,7 +411,10 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
 
     @Override
     public void proposeControl(
-            int group, List<QueueCommand> commands, Durability level, Consumer<ProposalOutcome> done) {
+            int group,
+            List<QueueCommand> commands,
+            Durability level,
+            Consumer<ProposalOutcome> done) {
         ingress(group).proposeControl(commands, level, done);
     }
 

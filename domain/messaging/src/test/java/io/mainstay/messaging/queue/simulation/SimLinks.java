@@ -101,7 +101,8 @@ final class SimLinks {
 
     private Connection between(int one, int other) {
         for (Connection connection : connections) {
-            if (connection.remoteNode == Math.max(one, other) && connection.node == Math.min(one, other)) {
+            if (connection.remoteNode == Math.max(one, other)
+                    && connection.node == Math.min(one, other)) {
                 return connection;
             }
         }
@@ -167,8 +168,12 @@ final class SimLinks {
             if (endpoint != null) {
                 current = null;
                 generation++;
-                remoteEndpoint.runAfter(random.nextInt(MAX_LATENCY_NANOS), () -> remoteEndpoint.onDisconnected(node));
-                endpoint.runAfter(random.nextInt(MAX_LATENCY_NANOS), () -> endpoint.onDisconnected(remoteNode));
+                remoteEndpoint.runAfter(
+                        random.nextInt(MAX_LATENCY_NANOS),
+                        () -> remoteEndpoint.onDisconnected(node));
+                endpoint.runAfter(
+                        random.nextInt(MAX_LATENCY_NANOS),
+                        () -> endpoint.onDisconnected(remoteNode));
             }
         }
 
@@ -193,7 +198,9 @@ final class SimLinks {
             }
             int direction = fromRemote ? 0 : 1;
             arrivalNanos[direction] =
-                    Math.max(arrivalNanos[direction], workload.now() + random.nextInt(MAX_LATENCY_NANOS));
+                    Math.max(
+                            arrivalNanos[direction],
+                            workload.now() + random.nextInt(MAX_LATENCY_NANOS));
             int sent = generation;
             Endpoint to = fromRemote ? endpoint : remoteEndpoint;
             to.runAfter(

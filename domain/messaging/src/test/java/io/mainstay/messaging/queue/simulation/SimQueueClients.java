@@ -2,8 +2,8 @@ package io.mainstay.messaging.queue.simulation;
 
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.Proposal;
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.GetOutcome;
@@ -382,7 +382,8 @@ final class SimQueueClients {
                 outcome -> {
                     if (outcome instanceof GetOutcome.Fetched(Delivery delivery, long _)) {
                         messageChecker.onDelivered(at.host, reader, queue, delivery);
-                        workload.consumers().onDelivered(at.host, reader, queue, delivery.sequence());
+                        workload.consumers()
+                                .onDelivered(at.host, reader, queue, delivery.sequence());
                         commit(at, session, reader, queue, delivery);
                     } else {
                         session.close();
@@ -401,7 +402,9 @@ final class SimQueueClients {
                     workload.consumers().onReleased(reader, queue, delivery.sequence());
                     session.commit(
                             new Transaction(
-                                    List.of(new Transaction.PendingPublish(message, List.of(queue))),
+                                    List.of(
+                                            new Transaction.PendingPublish(
+                                                    message, List.of(queue))),
                                     List.of(
                                             new Transaction.PendingSettlement(
                                                     queue,
@@ -415,7 +418,8 @@ final class SimQueueClients {
                                                 ? PublishOutcome.CONFIRMED
                                                 : PublishOutcome.FAILED);
                                 if (succeeded) {
-                                    messageChecker.onCommitted(at.host, term, queue, delivery.sequence());
+                                    messageChecker.onCommitted(
+                                            at.host, term, queue, delivery.sequence());
                                 }
                                 session.close();
                             });

@@ -9,8 +9,8 @@ import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.Transaction;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.queue.simulation.SimTopology.Kind;
 import io.mainstay.messaging.queue.simulation.SimTopology.DeletionCause;
+import io.mainstay.messaging.queue.simulation.SimTopology.Kind;
 
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -33,7 +33,8 @@ final class SimRemoteClients {
     private final QueueSession publisher;
     private final long number;
 
-    SimRemoteClients(QueueWorkload workload, SimRemoteNode node, int group, RandomGenerator random) {
+    SimRemoteClients(
+            QueueWorkload workload, SimRemoteNode node, int group, RandomGenerator random) {
         this.workload = workload;
         this.node = node;
         this.group = group;
@@ -106,7 +107,8 @@ final class SimRemoteClients {
             queue = workload.declare(group, DeletionCause.DELETED);
         }
         if (random.nextInt(3) == 0) {
-            SimRemoteSubscription visitor = new SimRemoteSubscription(workload, node, queue, random);
+            SimRemoteSubscription visitor =
+                    new SimRemoteSubscription(workload, node, queue, random);
             workload.runAfter((20 + random.nextInt(400)) * MS, visitor::close);
             return;
         }
@@ -155,7 +157,8 @@ final class SimRemoteClients {
                 outcome -> {
                     require(!(outcome instanceof GetOutcome.Failed), "%s at %s", outcome, this);
                     if (outcome instanceof GetOutcome.Fetched(Delivery delivery, long _)) {
-                        workload.messageChecker().onRemoteDelivery(workload.newNumber(), queue, delivery);
+                        workload.messageChecker()
+                                .onRemoteDelivery(workload.newNumber(), queue, delivery);
                         workload.runAfter(
                                 random.nextInt(100) * MS, () -> commit(session, queue, delivery));
                     } else {

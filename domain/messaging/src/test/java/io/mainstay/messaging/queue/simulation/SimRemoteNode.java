@@ -4,16 +4,16 @@ import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.queue.flow.ThrottledQueues;
+import io.mainstay.messaging.queue.ingress.ProposalBufferPool;
 import io.mainstay.messaging.queue.ingress.QueueCommandLog;
 import io.mainstay.messaging.queue.ingress.QueueIngress;
-import io.mainstay.messaging.queue.ingress.ProposalBufferPool;
 import io.mainstay.messaging.queue.ingress.UploadIdGenerator;
 import io.mainstay.messaging.queue.leader.LeaderSession;
 import io.mainstay.messaging.queue.leader.LocalQueueSession;
-import io.mainstay.messaging.queue.remote.UnackedRecovery;
-import io.mainstay.messaging.queue.remote.RemoteSessionManager;
 import io.mainstay.messaging.queue.remote.QueueClusterView;
+import io.mainstay.messaging.queue.remote.RemoteSessionManager;
 import io.mainstay.messaging.queue.remote.ServedSessionManager;
+import io.mainstay.messaging.queue.remote.UnackedRecovery;
 import io.mainstay.messaging.queue.session.QueueGroupAccess;
 import io.mainstay.messaging.queue.session.RoutingQueueSession;
 
@@ -52,7 +52,8 @@ final class SimRemoteNode implements QueueGroupAccess, QueueClusterView, SimLink
     private final UploadIdGenerator uploadIds;
 
     /// @param nodes the number of nodes with replicas, whose ids start at 1
-    SimRemoteNode(int id, QueueWorkload workload, SimLinks links, int nodes, RandomGenerator random) {
+    SimRemoteNode(
+            int id, QueueWorkload workload, SimLinks links, int nodes, RandomGenerator random) {
         this.id = id;
         this.workload = workload;
         this.links = links;
@@ -61,7 +62,8 @@ final class SimRemoteNode implements QueueGroupAccess, QueueClusterView, SimLink
         this.uploadIds = new UploadIdGenerator(random.nextLong());
         var link = links.of(id);
         this.sessions =
-                new RemoteSessionManager(link, this, random.nextLong(), this::monotonicMs, TIMEOUT_MS);
+                new RemoteSessionManager(
+                        link, this, random.nextLong(), this::monotonicMs, TIMEOUT_MS);
         this.served =
                 new ServedSessionManager(
                         link,

@@ -31,7 +31,8 @@ final class SimRemoteSubscription implements DeliveryListener {
     private final TreeSet<Long> unacked = new TreeSet<>();
     private boolean closed;
 
-    SimRemoteSubscription(QueueWorkload workload, SimRemoteNode node, QueueView queue, RandomGenerator random) {
+    SimRemoteSubscription(
+            QueueWorkload workload, SimRemoteNode node, QueueView queue, RandomGenerator random) {
         this.workload = workload;
         this.node = node;
         this.queue = queue;

@@ -60,7 +60,8 @@ final class SimSubscription implements DeliveryListener {
     /// The requeue count of each message since the faults ended.
     private final Map<Long, Integer> requeueCounts = new HashMap<>();
 
-    SimSubscription(QueueWorkload workload, SimBroker broker, QueueView queue, RandomGenerator random) {
+    SimSubscription(
+            QueueWorkload workload, SimBroker broker, QueueView queue, RandomGenerator random) {
         this.workload = workload;
         this.broker = broker;
         this.queue = queue;
@@ -128,7 +129,8 @@ final class SimSubscription implements DeliveryListener {
         boolean counted =
                 subscribedInTerm >= 0
                         && subscribedInTerm == broker.host.leadingTerm(queue.group())
-                        && broker.host.nanos() - subscribedNanos > ConsumerChecker.MAX_ROUND_TRIP_NANOS;
+                        && broker.host.nanos() - subscribedNanos
+                                > ConsumerChecker.MAX_ROUND_TRIP_NANOS;
         closed = true;
         workload.consumers().onUnsubscribe(this);
         if (counted) {
@@ -181,9 +183,11 @@ final class SimSubscription implements DeliveryListener {
         int term = broker.host.leadingTerm(queue.group());
         ConsumerChecker consumers = workload.consumers();
         boolean singleActive = consumers.isSingleActive(queue);
-        workload.messageChecker().onDelivered(broker.host, singleActive ? -1 : reader, queue, delivery);
+        workload.messageChecker()
+                .onDelivered(broker.host, singleActive ? -1 : reader, queue, delivery);
         require(
-                broker.host.nanos() - broker.deletedAtNanos(queue.id()) < ConsumerChecker.MAX_ROUND_TRIP_NANOS,
+                broker.host.nanos() - broker.deletedAtNanos(queue.id())
+                        < ConsumerChecker.MAX_ROUND_TRIP_NANOS,
                 "%s delivers and is deleted",
                 queue.name());
         consumers.onDelivered(broker.host, reader, queue, delivery.sequence());
@@ -264,7 +268,9 @@ final class SimSubscription implements DeliveryListener {
             acked.clear();
             return;
         }
-        acked.forEach((sequence, term) -> workload.messageChecker().onAcked(broker.host, term, queue, sequence));
+        acked.forEach(
+                (sequence, term) ->
+                        workload.messageChecker().onAcked(broker.host, term, queue, sequence));
         acked.clear();
         consumer.settle(first, last, Settlement.ACK);
     }
@@ -290,12 +296,17 @@ final class SimSubscription implements DeliveryListener {
                         new Transaction(
                                 List.of(),
                                 settled.keySet().stream()
-                                        .map(n -> new PendingSettlement(queue, consumer, n, settlement))
+                                        .map(
+                                                n ->
+                                                        new PendingSettlement(
+                                                                queue, consumer, n, settlement))
                                         .toList())),
                 succeeded -> {
                     if (succeeded && settlement == Settlement.ACK) {
                         settled.forEach(
-                                (n, term) -> workload.messageChecker().onCommitted(broker.host, term, queue, n));
+                                (n, term) ->
+                                        workload.messageChecker()
+                                                .onCommitted(broker.host, term, queue, n));
                     }
                 });
     }

@@ -122,7 +122,8 @@ final class SimTopology {
                     null,
                     Map.of("x-queue-type", "stream", "x-max-age", STREAM_AGE_MS / 1_000 + "s"));
             String name = nameInGroup(group, "delayed");
-            machines.assertApplied(exchange(name, "x-delayed-message", table("x-delayed-type", "direct")));
+            machines.assertApplied(
+                    exchange(name, "x-delayed-message", table("x-delayed-type", "direct")));
             machines.assertApplied(bind(name, names.get(Kind.PLAIN), "key"));
             delayed.put(group, name);
             Map<Kind, QueueView> queues = new TreeMap<>();
@@ -187,7 +188,8 @@ final class SimTopology {
 
     /// Returns that queue in the given view; `null` if it does not exist there.
     @Nullable QueueView transientQueue(TopologyView snapshot, int group, DeletionCause cause) {
-        return Objects.requireNonNull(snapshot.vhost(TopologyFixture.VHOST)).queue(transientQueue(group, cause));
+        return Objects.requireNonNull(snapshot.vhost(TopologyFixture.VHOST))
+                .queue(transientQueue(group, cause));
     }
 
     QueueView declareTransient(int group, DeletionCause cause) {
@@ -196,7 +198,12 @@ final class SimTopology {
                 cause == DeletionCause.EXPIRED ? table("x-expires", EXPIRES_MS) : FieldTable.EMPTY;
         machines.assertApplied(
                 new DeclareQueue(
-                        TopologyFixture.VHOST, name, true, cause == DeletionCause.AUTO_DELETED, "", arguments));
+                        TopologyFixture.VHOST,
+                        name,
+                        true,
+                        cause == DeletionCause.AUTO_DELETED,
+                        "",
+                        arguments));
         view = machines.view();
         deletionCauses.put(machines.queue(name).id(), cause);
         return machines.queue(name);

@@ -57,7 +57,8 @@ final class TransientQueueClients {
         for (QueueView queue : topology.transientQueue()) {
             if (queue.group() == group) {
                 if (topology.deletionCauseOf(queue.id()) == DeletionCause.EXPIRED) {
-                    List.copyOf(workload.consumers().of(queue.id())).forEach(SimSubscription::close);
+                    List.copyOf(workload.consumers().of(queue.id()))
+                            .forEach(SimSubscription::close);
                 } else {
                     new ReconnectingConsumer(workload, queue, random, this::broker).tick();
                 }
@@ -76,7 +77,8 @@ final class TransientQueueClients {
         }
         QueueView queue = topology.transientQueue(node.topologyView(), group, cause);
         if (queue == null) {
-            if (topology.transientQueue(topology.view(), group, cause) == null && random.nextBoolean()) {
+            if (topology.transientQueue(topology.view(), group, cause) == null
+                    && random.nextBoolean()) {
                 declare(node, cause);
             }
             return;
@@ -192,7 +194,8 @@ final class TransientQueueClients {
                             !done
                                     || !ifUnused
                                     || problem == null
-                                    || workload.consumers().consumerChanges(queue.id()) != consumerChanges
+                                    || workload.consumers().consumerChanges(queue.id())
+                                            != consumerChanges
                                     || !isLeader(node, queue),
                             "%s was to be deleted if it is unused: %s",
                             queue.name(),

@@ -73,7 +73,9 @@ class DelayedExchangeCommandsTest {
         apply(publish(30, 100, DELAYED, 0));
         apply(publish(40, 500, DELAYED, 0));
         restart();
-        assertThat(waiting()).extracting(DelayedMessage::address).containsExactly(30L, 10L, 40L, 20L);
+        assertThat(waiting())
+                .extracting(DelayedMessage::address)
+                .containsExactly(30L, 10L, 40L, 20L);
         assertThat(waiting())
                 .extracting(DelayedMessage::dueMs)
                 .containsExactly(1_100L, 1_500L, 1_500L, Long.MAX_VALUE);

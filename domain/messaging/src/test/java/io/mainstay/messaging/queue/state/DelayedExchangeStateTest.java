@@ -50,7 +50,8 @@ class DelayedExchangeStateTest {
                 state.add(added);
                 model.add(added);
             } else if (!model.isEmpty()) {
-                DelayedMessage settled = random.nextInt(20) == 0 ? any(random, model) : model.first();
+                DelayedMessage settled =
+                        random.nextInt(20) == 0 ? any(random, model) : model.first();
                 model.remove(settled);
                 assertThat(state.settle(settled.dueMs(), settled.address())).isTrue();
                 assertThat(state.settle(settled.dueMs(), settled.address())).isFalse();
@@ -89,15 +90,24 @@ class DelayedExchangeStateTest {
         return model.stream().skip(random.nextInt(model.size())).findFirst().orElseThrow();
     }
 
-    private static void compare(DelayedExchangeState state, TreeSet<DelayedMessage> model, ChunkedBodyIndex chunkedBodies) {
+    private static void compare(
+            DelayedExchangeState state,
+            TreeSet<DelayedMessage> model,
+            ChunkedBodyIndex chunkedBodies) {
         List<DelayedMessage> found = new ArrayList<>();
         state.forEach(found::add);
         assertThat(found).containsExactlyElementsOf(model);
         assertThat(state.messages()).isEqualTo(model.size());
-        assertThat(state.bytes()).isEqualTo(model.stream().mapToLong(DelayedMessage::bodyBytes).sum());
+        assertThat(state.bytes())
+                .isEqualTo(model.stream().mapToLong(DelayedMessage::bodyBytes).sum());
         assertThat(state.lowestAddress())
-                .isEqualTo(model.stream().mapToLong(DelayedMessage::address).min().orElse(Long.MAX_VALUE));
-        assertThat(state.storedBytes()).isEqualTo(model.stream().mapToLong(DelayedMessage::bytes).sum());
+                .isEqualTo(
+                        model.stream()
+                                .mapToLong(DelayedMessage::address)
+                                .min()
+                                .orElse(Long.MAX_VALUE));
+        assertThat(state.storedBytes())
+                .isEqualTo(model.stream().mapToLong(DelayedMessage::bytes).sum());
         compareBodies(state, model, 0, Long.MAX_VALUE);
         long first = Math.max(0, state.lowestAddress());
         compareBodies(state, model, first, first + 200);
@@ -124,7 +134,8 @@ class DelayedExchangeStateTest {
         assertThat(byHandle).isEqualTo(wanted);
     }
 
-    private static DelayedExchangeState copy(DelayedExchangeState state, CheckedBlockStore blocks, ChunkedBodyIndex chunkedBodies) {
+    private static DelayedExchangeState copy(
+            DelayedExchangeState state, CheckedBlockStore blocks, ChunkedBodyIndex chunkedBodies) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         write(state, true, bytes);
         TreeMap<Long, DelayedExchangeState> read = new TreeMap<>();
@@ -137,7 +148,8 @@ class DelayedExchangeStateTest {
         return copy;
     }
 
-    private static void write(DelayedExchangeState state, boolean byHandle, ByteArrayOutputStream into) {
+    private static void write(
+            DelayedExchangeState state, boolean byHandle, ByteArrayOutputStream into) {
         TreeMap<Long, DelayedExchangeState> one = new TreeMap<>();
         one.put(ID, state);
         QueueSnapshot.Writer out =
@@ -162,7 +174,8 @@ class DelayedExchangeStateTest {
     @Test
     void largeBacklogUsesFewRunsAndFreesAllBlocks() {
         CheckedBlockStore blocks = new CheckedBlockStore(0);
-        DelayedExchangeState state = new DelayedExchangeState(ID, Timers.Sizing.DEFAULT, blocks, new ChunkedBodyIndex());
+        DelayedExchangeState state =
+                new DelayedExchangeState(ID, Timers.Sizing.DEFAULT, blocks, new ChunkedBodyIndex());
         RandomGenerator random = new SplittableRandom(1);
         int count = 200_000;
         for (int i = 0; i < count; i++) {

@@ -3,13 +3,13 @@ package io.mainstay.messaging.queue.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.blocks.BlockStore;
+import io.mainstay.messaging.queue.command.MessageSequence;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.CommitHeld;
 import io.mainstay.messaging.queue.command.QueueCommand.Held;
 import io.mainstay.messaging.queue.command.QueueCommand.Publish;
 import io.mainstay.messaging.queue.command.QueueCommand.Settle;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
-import io.mainstay.messaging.queue.command.MessageSequence;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -91,7 +91,8 @@ class IdempotentPublishTest {
 
     @Test
     void publisherLimitAppliesAcrossQueues() {
-        int queues = PublishDeduplicator.MAX_PUBLISHERS / PublishDeduplicator.MAX_PUBLISHERS_PER_QUEUE;
+        int queues =
+                PublishDeduplicator.MAX_PUBLISHERS / PublishDeduplicator.MAX_PUBLISHERS_PER_QUEUE;
         for (long id = 100; id <= 100 + queues; id++) {
             machine.apply(0, 0, new QueueCommand.Open(id, -1, -1));
             for (int i = 0; i < PublishDeduplicator.MAX_PUBLISHERS_PER_QUEUE; i++) {

@@ -77,7 +77,8 @@ class LongPriorityLevelTest {
             int more = random.nextInt(2_000);
             for (int i = 0; i < more; i++) {
                 timeMs += random.nextInt(3);
-                QueueEntry entry = new QueueEntry(model.size(), 100, random.nextInt(90), timeMs, -1);
+                QueueEntry entry =
+                        new QueueEntry(model.size(), 100, random.nextInt(90), timeMs, -1);
                 model.add(entry);
                 machine.apply(
                         0,

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.messaging.message.StoredMessage;
+import io.mainstay.messaging.queue.command.MessageSequence;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommand.Publish;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
-import io.mainstay.messaging.queue.command.MessageSequence;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -297,7 +297,8 @@ class QueueMachineTest {
         }
     }
 
-    private static void publish(Model model, Publish publish, List<Long> chunkLocations, String id) {
+    private static void publish(
+            Model model, Publish publish, List<Long> chunkLocations, String id) {
         for (int i = 0; i < publish.targets().length; i += 2) {
             TreeMap<Long, Message> messages = model.queues.get(publish.targets()[i]);
             if (messages == null) {

@@ -161,7 +161,9 @@ class QueueMemoryPressureTest {
         }
         // Per queue: one block of 64 entries, the active block of up to 64, and the summaries of
         // the stored blocks.
-        long each = 2 * EntryIndex.CRITICAL_PRESSURE_BLOCK_ENTRIES * 32 + 3_000 / EntryIndex.CRITICAL_PRESSURE_BLOCK_ENTRIES * 128;
+        long each =
+                2 * EntryIndex.CRITICAL_PRESSURE_BLOCK_ENTRIES * 32
+                        + 3_000 / EntryIndex.CRITICAL_PRESSURE_BLOCK_ENTRIES * 128;
         assertThat(max).isLessThan(2 * BUDGET_BYTES + many * each * 5 / 4);
         assertThat(limited.digest()).isEqualTo(unlimited.digest());
     }

@@ -45,9 +45,12 @@ class ReplicaCountRulesTest {
         assertThat(isSingleReplica(Map.of())).isFalse();
         assertThat(isSingleReplica(Map.of("x-copies", 1))).isTrue();
         assertThat(isSingleReplica(Map.of("x-copies", 3))).isFalse();
-        assertThat(isSingleReplica(Map.of("x-queue-type", "quorum", "x-quorum-initial-group-size", 1)))
+        assertThat(
+                        isSingleReplica(
+                                Map.of("x-queue-type", "quorum", "x-quorum-initial-group-size", 1)))
                 .isTrue();
-        assertThat(isSingleReplica(Map.of("x-queue-type", "stream", "x-initial-cluster-size", 1L))).isTrue();
+        assertThat(isSingleReplica(Map.of("x-queue-type", "stream", "x-initial-cluster-size", 1L)))
+                .isTrue();
         DeclareQueue transientOne =
                 new DeclareQueue(
                         VHOST, "orders", false, false, "", new FieldTable(Map.of("x-copies", 1)));

@@ -70,7 +70,8 @@ class TopologyServiceTest {
         journal.close();
     }
 
-    private static TopologyOutcome get(CompletableFuture<TopologyOutcome> response) throws Exception {
+    private static TopologyOutcome get(CompletableFuture<TopologyOutcome> response)
+            throws Exception {
         return response.get(60, TimeUnit.SECONDS);
     }
 

@@ -117,7 +117,8 @@ class ExchangesTest {
 
     @Test
     void delayedExchangeRoutesLikeItsDelayedType() {
-        topology.assertApplied(exchange("e", "x-delayed-message", table("x-delayed-type", "topic")));
+        topology.assertApplied(
+                exchange("e", "x-delayed-message", table("x-delayed-type", "topic")));
         assertThat(topology.vhost().exchange("e"))
                 .extracting("type", "routing", "delayed")
                 .containsExactly("x-delayed-message", ExchangeView.Routing.TOPIC, true);
@@ -125,7 +126,8 @@ class ExchangesTest {
 
     @Test
     void delayedExchangeHasAHiddenQueue() {
-        topology.assertApplied(exchange("e", "x-delayed-message", table("x-delayed-type", "direct")));
+        topology.assertApplied(
+                exchange("e", "x-delayed-message", table("x-delayed-type", "direct")));
         QueueView own = Objects.requireNonNull(topology.vhost().exchange("e")).delayQueue();
         assertThat(topology.vhost().delayQueues()).containsExactly(own);
         assertThat(topology.vhost().queues()).isEmpty();
@@ -134,7 +136,8 @@ class ExchangesTest {
 
         topology.assertApplied(new DeleteExchange(VHOST, "e", false));
         assertThat(topology.vhost().delayQueues()).isEmpty();
-        topology.assertApplied(exchange("e", "x-delayed-message", table("x-delayed-type", "direct")));
+        topology.assertApplied(
+                exchange("e", "x-delayed-message", table("x-delayed-type", "direct")));
         assertThat(topology.vhost().delayQueues())
                 .extracting(QueueView::id)
                 .doesNotContain(own.id());
@@ -185,7 +188,8 @@ class ExchangesTest {
         int length = 20_000;
         for (int i = 0; i < length; i++) {
             topology.assertApplied(autoDelete("e" + i, "fanout"));
-            topology.assertApplied(i == 0 ? bind("e0", "q", "") : bindExchange("e" + i, "e" + (i - 1), ""));
+            topology.assertApplied(
+                    i == 0 ? bind("e0", "q", "") : bindExchange("e" + i, "e" + (i - 1), ""));
         }
         assertThat(topology.route("e" + (length - 1), "")).containsExactly("q");
         topology.assertApplied(new DeleteQueue(VHOST, "q", topology.queue("q").id()));

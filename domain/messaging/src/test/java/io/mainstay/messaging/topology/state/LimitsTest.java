@@ -66,7 +66,8 @@ class LimitsTest {
         PutVhostLimit limit = new PutVhostLimit("shop", VhostLimit.MAX_CONNECTIONS, 7);
         assertThat(topology.change(limit)).isEqualTo(Done.CHANGED);
         assertThat(topology.change(limit)).isEqualTo(Done.UNCHANGED);
-        assertThat(topology.view().vhost("shop").effectiveLimit(VhostLimit.MAX_CONNECTIONS)).isEqualTo(7);
+        assertThat(topology.view().vhost("shop").effectiveLimit(VhostLimit.MAX_CONNECTIONS))
+                .isEqualTo(7);
         assertThat(topology.view().vhost("shop").effectiveLimit(VhostLimit.MAX_QUEUES))
                 .isEqualTo(Long.MAX_VALUE);
         topology.assertApplied(new DeleteVhost("shop"));
@@ -81,7 +82,8 @@ class LimitsTest {
         assertThat(topology.view().effectiveLimit("ann", UserLimit.MAX_CHANNELS)).isEqualTo(5);
         assertThat(topology.view().effectiveLimit("ann", UserLimit.MAX_CONNECTIONS))
                 .isEqualTo(Long.MAX_VALUE);
-        assertThat(topology.view().effectiveLimit("bob", UserLimit.MAX_CHANNELS)).isEqualTo(Long.MAX_VALUE);
+        assertThat(topology.view().effectiveLimit("bob", UserLimit.MAX_CHANNELS))
+                .isEqualTo(Long.MAX_VALUE);
         DeleteUserLimit delete = new DeleteUserLimit("ann", UserLimit.MAX_CHANNELS);
         assertThat(topology.change(delete)).isEqualTo(Done.CHANGED);
         assertThat(topology.change(delete)).isEqualTo(Done.UNCHANGED);

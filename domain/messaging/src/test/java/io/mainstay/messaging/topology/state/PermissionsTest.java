@@ -48,12 +48,16 @@ class PermissionsTest {
     @Test
     void topicPermissionsRestrictOnlyWhereTheyAreSet() {
         assertThat(canPublish("orders.new")).isTrue();
-        topology.assertApplied(new PutTopicPermission("ann", VHOST, "e", "^orders\\.", "^{username}\\."));
+        topology.assertApplied(
+                new PutTopicPermission("ann", VHOST, "e", "^orders\\.", "^{username}\\."));
         assertThat(canPublish("orders.new")).isTrue();
         assertThat(canPublish("bills.new")).isFalse();
-        assertThat(topology.view().isTopicPermitted("ann", VHOST, "e", Operation.READ, "ann.x")).isTrue();
-        assertThat(topology.view().isTopicPermitted("ann", VHOST, "e", Operation.READ, "bob.x")).isFalse();
-        assertThat(topology.view().isTopicPermitted("ann", VHOST, "other", Operation.WRITE, "b")).isTrue();
+        assertThat(topology.view().isTopicPermitted("ann", VHOST, "e", Operation.READ, "ann.x"))
+                .isTrue();
+        assertThat(topology.view().isTopicPermitted("ann", VHOST, "e", Operation.READ, "bob.x"))
+                .isFalse();
+        assertThat(topology.view().isTopicPermitted("ann", VHOST, "other", Operation.WRITE, "b"))
+                .isTrue();
         topology.assertApplied(new DeleteTopicPermission("ann", VHOST, "e"));
         assertThat(canPublish("bills.new")).isTrue();
     }
@@ -88,10 +92,14 @@ class PermissionsTest {
     @Test
     void variablesInTopicPatternsAreSubstitutedLiterally() {
         String user = "a.{b}[c]\\d";
-        topology.assertApplied(new PutTopicPermission(user, VHOST, "e", "^{username}:{vhost}$", ""));
+        topology.assertApplied(
+                new PutTopicPermission(user, VHOST, "e", "^{username}:{vhost}$", ""));
         assertThat(topology.view().isTopicPermitted(user, VHOST, "e", Operation.WRITE, user + ":/"))
                 .isTrue();
-        assertThat(topology.view().isTopicPermitted(user, VHOST, "e", Operation.WRITE, "ax{b}[c]\\d:/"))
+        assertThat(
+                        topology.view()
+                                .isTopicPermitted(
+                                        user, VHOST, "e", Operation.WRITE, "ax{b}[c]\\d:/"))
                 .isFalse();
     }
 }

@@ -88,7 +88,8 @@ class PoliciesTest {
         topology.assertApplied(policy("b", "q", table("max-length", 1)));
         topology.assertApplied(policy("a", "q", table("max-length", 2)));
         assertThat(topology.queue("q").policy()).isEqualTo("a");
-        topology.assertApplied(new PutPolicy(VHOST, "c", "q", "queues", 9, table("message-ttl", 3), false));
+        topology.assertApplied(
+                new PutPolicy(VHOST, "c", "q", "queues", 9, table("message-ttl", 3), false));
         assertThat(topology.queue("q").policy()).isEqualTo("c");
         assertThat(settings("q").maxLength()).isEqualTo(QueueSettings.NONE);
         assertThat(settings("q").messageTtlMs()).isEqualTo(3);
@@ -197,7 +198,8 @@ class PoliciesTest {
         assertThat(settings("q").singleActiveConsumer()).isTrue();
         assertThat(settings("q").consumerTimeoutMs()).isEqualTo(60_000);
         assertThat(settings("q").maxBytes()).isEqualTo(1L << 40);
-        topology.assertApplied(declare("s", table("x-queue-type", "stream").with("x-max-age", "2h")));
+        topology.assertApplied(
+                declare("s", table("x-queue-type", "stream").with("x-max-age", "2h")));
         assertThat(settings("s").maxAgeMs()).isEqualTo(7_200_000);
         topology.assertApplied(policy("p", "^s$", table("max-age", "3h")));
         assertThat(settings("s").maxAgeMs()).isEqualTo(10_800_000);

@@ -23,9 +23,9 @@ import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.topology.TopologyFixture;
 import io.mainstay.messaging.topology.command.TopologyCommand;
+import io.mainstay.messaging.topology.command.TopologyCommand.ApplyChange;
 import io.mainstay.messaging.topology.command.TopologyCommand.Boot;
 import io.mainstay.messaging.topology.command.TopologyCommand.ConnectionClosed;
-import io.mainstay.messaging.topology.command.TopologyCommand.ApplyChange;
 
 import org.junit.jupiter.api.Test;
 

@@ -7,8 +7,8 @@ import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.message.FieldTable;
-import io.mainstay.messaging.topology.TopologyFixture;
 import io.mainstay.messaging.topology.TopologyCommandGenerator;
+import io.mainstay.messaging.topology.TopologyFixture;
 import io.mainstay.messaging.topology.command.TopologyCommand;
 
 import org.junit.jupiter.api.Test;

@@ -89,7 +89,8 @@ class RoutingTest {
         FieldTable both = table("colour", "red").with("size", 5);
         topology.assertApplied(bind("amq.headers", "q1", "", both.with("x-match", "all")));
         topology.assertApplied(bind("amq.headers", "q2", "", both.with("x-match", "any")));
-        topology.assertApplied(bind("amq.headers", "q3", "", table("colour", FieldValue.Void.VOID)));
+        topology.assertApplied(
+                bind("amq.headers", "q3", "", table("colour", FieldValue.Void.VOID)));
         assertThat(topology.route("amq.headers", "", table("colour", "red").with("size", 5L)))
                 .containsExactly("q1", "q2", "q3");
         assertThat(topology.route("amq.headers", "", table("size", (byte) 5)))
@@ -103,7 +104,8 @@ class RoutingTest {
     void xArgumentsAreIgnoredUnlessMatchIsWithX() {
         FieldTable request = table("x-kind", "a").with("k", "v");
         topology.assertApplied(bind("amq.headers", "q1", "", request.with("x-match", "all")));
-        topology.assertApplied(bind("amq.headers", "q2", "", request.with("x-match", "all-with-x")));
+        topology.assertApplied(
+                bind("amq.headers", "q2", "", request.with("x-match", "all-with-x")));
         topology.assertApplied(
                 bind("amq.headers", "q3", "", table("x-kind", "a").with("x-match", "any-with-x")));
         assertThat(topology.route("amq.headers", "", table("k", "v"))).containsExactly("q1");
@@ -189,8 +191,10 @@ class RoutingTest {
 
     @Test
     void consistentHashCanUseAHeaderOrAProperty() {
-        topology.assertApplied(exchange("h", "x-consistent-hash", table("hash-header", "customer")));
-        topology.assertApplied(exchange("p", "x-consistent-hash", table("hash-property", "message_id")));
+        topology.assertApplied(
+                exchange("h", "x-consistent-hash", table("hash-header", "customer")));
+        topology.assertApplied(
+                exchange("p", "x-consistent-hash", table("hash-property", "message_id")));
         for (String exchange : new String[] {"h", "p"}) {
             for (String queue : new String[] {"q1", "q2", "q3"}) {
                 topology.assertApplied(bind(exchange, queue, "10"));

@@ -77,7 +77,8 @@ class TopicRoutingTest {
         }
     }
 
-    private static void assertLikeModel(TopologyFixture fixture, List<String> patterns, Random random) {
+    private static void assertLikeModel(
+            TopologyFixture fixture, List<String> patterns, Random random) {
         for (int i = 0; i < 200; i++) {
             String key = words(random, KEY_WORDS, 6);
             TreeSet<String> wanted = new TreeSet<>();
@@ -134,7 +135,8 @@ class TopicRoutingTest {
             topology.assertApplied(bind("amq.topic", "q", pattern));
         }
         for (String pattern : List.of("a.b.c", "a.*", "#.x", "")) {
-            topology.assertApplied(new Unbind(VHOST, "amq.topic", "q", false, pattern, FieldTable.EMPTY));
+            topology.assertApplied(
+                    new Unbind(VHOST, "amq.topic", "q", false, pattern, FieldTable.EMPTY));
         }
         assertThat(topology.route("amq.topic", "a.b.c")).isEmpty();
         assertThat(topology.vhost().bindings()).isEmpty();

@@ -33,7 +33,8 @@ public record DiscrepancyCommand(String service, List<TransactionDiscrepancy> di
 
     public void write(FieldWriter out) {
         out.text(service).number(discrepancies.size());
-        discrepancies.forEach(each -> out.text(each.gid()).text(each.branch()).text(each.description()));
+        discrepancies.forEach(
+                each -> out.text(each.gid()).text(each.branch()).text(each.description()));
     }
 
     /// @throws io.mainstay.kernel.group.NewerFormatException if a later release wrote it

@@ -9,7 +9,8 @@ import io.mainstay.transactions.state.TableMachine;
 import java.nio.ByteBuffer;
 
 /// Stores the discrepancies from each service's latest report. Hosted in the first data raft group.
-public final class DiscrepancyMachine extends TableMachine<DiscrepancyCommand, DiscrepancyCommand, Boolean> {
+public final class DiscrepancyMachine
+        extends TableMachine<DiscrepancyCommand, DiscrepancyCommand, Boolean> {
 
     /// The limit on stored services. Only services with discrepancies are stored.
     public static final int MAX_SERVICES = 200;

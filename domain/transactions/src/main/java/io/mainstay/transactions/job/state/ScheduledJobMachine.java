@@ -3,9 +3,9 @@ package io.mainstay.transactions.job.state;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.transactions.api.ScheduledJob;
 import io.mainstay.transactions.api.JobOutcome;
 import io.mainstay.transactions.api.JobScheduler;
+import io.mainstay.transactions.api.ScheduledJob;
 import io.mainstay.transactions.job.command.ScheduledJobCommand;
 import io.mainstay.transactions.job.command.ScheduledJobCommand.Fired;
 import io.mainstay.transactions.job.command.ScheduledJobCommand.Put;
@@ -15,7 +15,8 @@ import io.mainstay.transactions.state.TableMachine;
 import java.nio.ByteBuffer;
 
 /// Stores all scheduled jobs. Hosted in the first data raft group, which also holds transactions.
-public final class ScheduledJobMachine extends TableMachine<ScheduledJob, ScheduledJobCommand, JobOutcome> {
+public final class ScheduledJobMachine
+        extends TableMachine<ScheduledJob, ScheduledJobCommand, JobOutcome> {
 
     @Override
     public MachineId id() {
@@ -41,7 +42,8 @@ public final class ScheduledJobMachine extends TableMachine<ScheduledJob, Schedu
     private JobOutcome set(ScheduledJob job) {
         if (find(job.name()) == null && size() >= JobScheduler.MAX_JOBS) {
             return new JobOutcome.Rejected(
-                    false, "Cannot create the job: the limit of %d jobs is reached".formatted(size()));
+                    false,
+                    "Cannot create the job: the limit of %d jobs is reached".formatted(size()));
         }
         put(job);
         return new JobOutcome.Done();

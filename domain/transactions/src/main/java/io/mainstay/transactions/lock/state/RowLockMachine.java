@@ -166,7 +166,8 @@ public final class RowLockMachine implements StateMachine<RowLockCommand, LockOu
 
     @Override
     public void restore(int version, ByteBuffer section) {
-        Check.that(version == SNAPSHOT_VERSION, "Unsupported row lock snapshot version %d", version);
+        Check.that(
+                version == SNAPSHOT_VERSION, "Unsupported row lock snapshot version %d", version);
         owners.clear();
         byOwner.clear();
         changed.clear();

@@ -47,7 +47,9 @@ public sealed interface MessageTopicCommand {
             case 1 -> new Subscribe(in.text(), new Subscriber(in.text(), in.text()));
             case 2 -> new Unsubscribe(in.text(), in.text());
             case 3 -> new Delete(in.text());
-            default -> throw new Check.InvariantViolation("Unknown message topic command type " + kind);
+            default ->
+                    throw new Check.InvariantViolation(
+                            "Unknown message topic command type " + kind);
         };
     }
 }

@@ -5,11 +5,11 @@ import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.transactions.api.MessageTopic;
 import io.mainstay.transactions.api.MessageTopic.Subscriber;
-import io.mainstay.transactions.api.MessageTopics;
 import io.mainstay.transactions.api.MessageTopicOutcome;
 import io.mainstay.transactions.api.MessageTopicOutcome.Done;
 import io.mainstay.transactions.api.MessageTopicOutcome.NotFound;
 import io.mainstay.transactions.api.MessageTopicOutcome.Rejected;
+import io.mainstay.transactions.api.MessageTopics;
 import io.mainstay.transactions.state.TableMachine;
 import io.mainstay.transactions.topic.command.MessageTopicCommand;
 import io.mainstay.transactions.topic.command.MessageTopicCommand.Delete;
@@ -21,7 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Stores all message topics and their subscribers. Hosted in the first data raft group.
-public final class MessageTopicMachine extends TableMachine<MessageTopic, MessageTopicCommand, MessageTopicOutcome> {
+public final class MessageTopicMachine
+        extends TableMachine<MessageTopic, MessageTopicCommand, MessageTopicOutcome> {
 
     @Override
     public MachineId id() {
@@ -34,7 +35,8 @@ public final class MessageTopicMachine extends TableMachine<MessageTopic, Messag
     }
 
     @Override
-    public Applied<MessageTopicOutcome> apply(long offset, long timeMs, MessageTopicCommand command) {
+    public Applied<MessageTopicOutcome> apply(
+            long offset, long timeMs, MessageTopicCommand command) {
         return Applied.of(
                 switch (command) {
                     case Subscribe(String topic, Subscriber subscriber) ->
@@ -49,7 +51,9 @@ public final class MessageTopicMachine extends TableMachine<MessageTopic, Messag
         if (topic == null) {
             if (size() == MessageTopics.MAX_TOPICS) {
                 return new Rejected(
-                        false, "Cannot create the topic: the limit of %d topics is reached".formatted(size()));
+                        false,
+                        "Cannot create the topic: the limit of %d topics is reached"
+                                .formatted(size()));
             }
             put(new MessageTopic(name, 1, List.of(subscriber)));
             return new Done();

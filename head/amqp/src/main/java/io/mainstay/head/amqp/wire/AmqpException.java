@@ -18,7 +18,8 @@ public final class AmqpException extends Exception {
         this(code, message, heldByOther, false);
     }
 
-    private AmqpException(ReplyCode code, String message, boolean heldByOther, boolean unknownLocally) {
+    private AmqpException(
+            ReplyCode code, String message, boolean heldByOther, boolean unknownLocally) {
         // Client errors are expected, so skip the stack trace.
         super(message, null, false, false);
         this.code = code;

@@ -56,7 +56,8 @@ public sealed interface AmqpMethod {
             FieldTable arguments)
             implements AmqpMethod {}
 
-    record ExchangeDelete(String exchange, boolean ifUnused, boolean noWait) implements AmqpMethod {}
+    record ExchangeDelete(String exchange, boolean ifUnused, boolean noWait)
+            implements AmqpMethod {}
 
     record ExchangeBind(
             String destination,

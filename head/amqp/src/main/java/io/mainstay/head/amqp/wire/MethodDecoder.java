@@ -43,13 +43,12 @@ public final class MethodDecoder {
                     ReplyCode.SYNTAX_ERROR,
                     "method %s.%s: %s"
                             .formatted(
-                                    MethodId.classOf(id),
-                                    MethodId.methodOf(id),
-                                    e.getMessage()));
+                                    MethodId.classOf(id), MethodId.methodOf(id), e.getMessage()));
         }
     }
 
-    private static AmqpMethod decodeMethod(int id, ArgumentReader in) throws FieldTableException, AmqpException {
+    private static AmqpMethod decodeMethod(int id, ArgumentReader in)
+            throws FieldTableException, AmqpException {
         return switch (id) {
             case MethodId.BASIC_PUBLISH -> {
                 in.skipReserved();
@@ -64,7 +63,8 @@ public final class MethodDecoder {
                 int bits = in.octet();
                 yield new AmqpMethod.BasicNack(tag, bit(bits, 0), bit(bits, 1));
             }
-            case MethodId.BASIC_REJECT -> new AmqpMethod.BasicReject(in.longLong(), bit(in.octet(), 0));
+            case MethodId.BASIC_REJECT ->
+                    new AmqpMethod.BasicReject(in.longLong(), bit(in.octet(), 0));
             case MethodId.BASIC_GET -> {
                 in.skipReserved();
                 yield new AmqpMethod.BasicGet(in.shortString(), bit(in.octet(), 0));
@@ -88,7 +88,8 @@ public final class MethodDecoder {
             case MethodId.BASIC_CANCEL ->
                     new AmqpMethod.BasicCancel(in.shortString(), bit(in.octet(), 0));
             case MethodId.BASIC_CANCEL_OK -> new AmqpMethod.BasicCancelOk(in.shortString());
-            case MethodId.BASIC_RECOVER_ASYNC -> new AmqpMethod.BasicRecoverAsync(bit(in.octet(), 0));
+            case MethodId.BASIC_RECOVER_ASYNC ->
+                    new AmqpMethod.BasicRecoverAsync(bit(in.octet(), 0));
             case MethodId.BASIC_RECOVER -> new AmqpMethod.BasicRecover(bit(in.octet(), 0));
             case MethodId.CONFIRM_SELECT -> new AmqpMethod.ConfirmSelect(bit(in.octet(), 0));
             case MethodId.TX_SELECT -> new AmqpMethod.TxSelect();
@@ -111,7 +112,8 @@ public final class MethodDecoder {
             case MethodId.CONNECTION_START_OK ->
                     new AmqpMethod.ConnectionStartOk(
                             in.table(), in.shortString(), in.longString(), in.shortString());
-            case MethodId.CONNECTION_SECURE_OK -> new AmqpMethod.ConnectionSecureOk(in.longString());
+            case MethodId.CONNECTION_SECURE_OK ->
+                    new AmqpMethod.ConnectionSecureOk(in.longString());
             case MethodId.CONNECTION_TUNE_OK ->
                     new AmqpMethod.ConnectionTuneOk(in.uint16(), in.uint32(), in.uint16());
             case MethodId.CONNECTION_OPEN -> new AmqpMethod.ConnectionOpen(in.shortString());
@@ -124,19 +126,22 @@ public final class MethodDecoder {
         };
     }
 
-    private static AmqpMethod decodeChannel(int id, ArgumentReader in) throws FieldTableException, AmqpException {
+    private static AmqpMethod decodeChannel(int id, ArgumentReader in)
+            throws FieldTableException, AmqpException {
         return switch (id) {
             case MethodId.CHANNEL_OPEN -> new AmqpMethod.ChannelOpen();
             case MethodId.CHANNEL_FLOW -> new AmqpMethod.ChannelFlow(bit(in.octet(), 0));
             case MethodId.CHANNEL_FLOW_OK -> new AmqpMethod.ChannelFlowOk(bit(in.octet(), 0));
-            case MethodId.CHANNEL_CLOSE -> new AmqpMethod.ChannelClose(in.uint16(), in.shortString());
+            case MethodId.CHANNEL_CLOSE ->
+                    new AmqpMethod.ChannelClose(in.uint16(), in.shortString());
             case MethodId.CHANNEL_CLOSE_OK -> new AmqpMethod.ChannelCloseOk();
             case MethodId.ACCESS_REQUEST -> new AmqpMethod.AccessRequest();
             default -> throw unknownMethod(id);
         };
     }
 
-    private static AmqpMethod decodeExchange(int id, ArgumentReader in) throws FieldTableException, AmqpException {
+    private static AmqpMethod decodeExchange(int id, ArgumentReader in)
+            throws FieldTableException, AmqpException {
         in.skipReserved();
         switch (id) {
             case MethodId.EXCHANGE_DECLARE -> {
@@ -166,13 +171,15 @@ public final class MethodDecoder {
                 FieldTable arguments = in.table();
                 return id == MethodId.EXCHANGE_BIND
                         ? new AmqpMethod.ExchangeBind(destination, source, key, noWait, arguments)
-                        : new AmqpMethod.ExchangeUnbind(destination, source, key, noWait, arguments);
+                        : new AmqpMethod.ExchangeUnbind(
+                                destination, source, key, noWait, arguments);
             }
             default -> throw unknownMethod(id);
         }
     }
 
-    private static AmqpMethod decodeQueue(int id, ArgumentReader in) throws FieldTableException, AmqpException {
+    private static AmqpMethod decodeQueue(int id, ArgumentReader in)
+            throws FieldTableException, AmqpException {
         in.skipReserved();
         switch (id) {
             case MethodId.QUEUE_DECLARE -> {

@@ -69,7 +69,8 @@ public final class MethodWriter {
     private void close(ByteBuf out, int code, String text, int failedMethodId) {
         out.writeShort(code);
         shortString(out, text);
-        out.writeShort(MethodId.classOf(failedMethodId)).writeShort(MethodId.methodOf(failedMethodId));
+        out.writeShort(MethodId.classOf(failedMethodId))
+                .writeShort(MethodId.methodOf(failedMethodId));
         frames.end();
     }
 

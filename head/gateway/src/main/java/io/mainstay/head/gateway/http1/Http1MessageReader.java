@@ -100,7 +100,8 @@ public final class Http1MessageReader {
                 case CHUNK_END -> {
                     if (readLine(in, 2)) {
                         if (partialLength != 2) {
-                            throw HttpHeadParser.badRequest("Chunk is longer than its declared size");
+                            throw HttpHeadParser.badRequest(
+                                    "Chunk is longer than its declared size");
                         }
                         partialLength = 0;
                         state = State.SIZE;
@@ -147,7 +148,8 @@ public final class Http1MessageReader {
         int end = findHeadEnd(in);
         int length = end < 0 ? in.readableBytes() : end - in.readerIndex();
         if (partialLength + length > MAX_HEAD_BYTES) {
-            throw new BadMessageException(431, "Header section exceeds " + MAX_HEAD_BYTES + " bytes");
+            throw new BadMessageException(
+                    431, "Header section exceeds " + MAX_HEAD_BYTES + " bytes");
         }
         byte[] bytes =
                 partial == null
@@ -268,10 +270,15 @@ public final class Http1MessageReader {
         HeaderFields trailers = NO_TRAILERS;
         if (lines != null && partialLength > 2) {
             // Include the empty line, which the head parser expects.
-            HttpHeadParser parser = new HttpHeadParser(Arrays.copyOf(lines, partialLength), partialLength);
+            HttpHeadParser parser =
+                    new HttpHeadParser(Arrays.copyOf(lines, partialLength), partialLength);
             parser.parseHeaders(0, false);
-            if (parser.chunked || parser.length >= 0 || parser.hasHopByHopHeaders || parser.hostCount > 0) {
-                throw HttpHeadParser.badRequest("Trailers must not contain framing, Host or hop-by-hop headers");
+            if (parser.chunked
+                    || parser.length >= 0
+                    || parser.hasHopByHopHeaders
+                    || parser.hostCount > 0) {
+                throw HttpHeadParser.badRequest(
+                        "Trailers must not contain framing, Host or hop-by-hop headers");
             }
             trailers = parser.fields;
         }

@@ -84,7 +84,8 @@ final class HttpHeadParser {
             }
             int index = fields.size();
             if (index == MAX_HEADERS) {
-                throw new BadMessageException(431, "Message has more than " + MAX_HEADERS + " headers");
+                throw new BadMessageException(
+                        431, "Message has more than " + MAX_HEADERS + " headers");
             }
             fields.addRange(position, colon, valueFrom, valueTo);
             inspectHeader(index, colon - position, isResponse);
@@ -104,7 +105,8 @@ final class HttpHeadParser {
 
     /// Handles the headers that affect framing or the connection. Switches on the name's length
     /// first, because most headers are none of these.
-    private void inspectHeader(int index, int nameLength, boolean isResponse) throws BadMessageException {
+    private void inspectHeader(int index, int nameLength, boolean isResponse)
+            throws BadMessageException {
         switch (nameLength) {
             case 2 -> hasHopByHopHeaders |= fields.isNamed(index, "te");
             case 4 -> {

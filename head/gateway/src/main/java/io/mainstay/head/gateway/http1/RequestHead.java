@@ -36,7 +36,8 @@ public record RequestHead(
         }
         int target = lineEnd - " HTTP/1.1".length();
         if (method == 0 || bytes[method] != ' ' || target <= method + 1) {
-            throw HttpHeadParser.badRequest("Malformed request line (expected: METHOD /path HTTP/1.1)");
+            throw HttpHeadParser.badRequest(
+                    "Malformed request line (expected: METHOD /path HTTP/1.1)");
         }
         String version = parser.text(target, lineEnd);
         boolean http11 = version.equals(" HTTP/1.1");
@@ -53,7 +54,8 @@ public record RequestHead(
         String address = parser.text(method + 1, target);
         parser.parseHeaders(lineEnd + 2, false);
         if (http11 ? parser.hostCount != 1 : parser.hostCount > 1) {
-            throw HttpHeadParser.badRequest("Request must have exactly one Host header, but has " + parser.hostCount);
+            throw HttpHeadParser.badRequest(
+                    "Request must have exactly one Host header, but has " + parser.hostCount);
         }
         if (parser.chunked && !http11) {
             throw HttpHeadParser.badRequest("HTTP/1.0 does not support chunked transfer encoding");
@@ -65,18 +67,21 @@ public record RequestHead(
     ///
     /// @param fields the headers, including `host`
     /// @param endStream whether the request has no body
-    public static RequestHead fromHttp2(String method, String target, HeaderFields fields, boolean endStream)
+    public static RequestHead fromHttp2(
+            String method, String target, HeaderFields fields, boolean endStream)
             throws BadMessageException {
         if (!HeaderFields.isValidName(method) || method.equals("CONNECT")) {
             throw new BadMessageException(501, "Method " + method + " is not supported");
         }
         for (int i = 0; i < fields.size(); i++) {
-            if (!HeaderFields.isValidName(fields.name(i)) || !HeaderFields.isValidValue(fields.value(i))) {
+            if (!HeaderFields.isValidName(fields.name(i))
+                    || !HeaderFields.isValidValue(fields.value(i))) {
                 throw HttpHeadParser.badRequest("Header name or value contains invalid characters");
             }
         }
         if (fields.has("transfer-encoding") || fields.has("connection")) {
-            throw HttpHeadParser.badRequest("HTTP/2 request must not have a Connection or Transfer-Encoding header");
+            throw HttpHeadParser.badRequest(
+                    "HTTP/2 request must not have a Connection or Transfer-Encoding header");
         }
         if (fields.all("host").size() != 1) {
             throw HttpHeadParser.badRequest("Request must specify exactly one host");
@@ -92,13 +97,15 @@ public record RequestHead(
         checkHost(fields);
         String length = fields.first("content-length");
         if (length != null && !length.matches("\\d{1,18}")) {
-            throw HttpHeadParser.badRequest("Invalid Content-Length '" + length + "' (allowed: digits)");
+            throw HttpHeadParser.badRequest(
+                    "Invalid Content-Length '" + length + "' (allowed: digits)");
         }
         long bytes = endStream ? 0 : length == null ? -1 : Long.parseLong(length);
         return new RequestHead(method, barePath, query, fields, bytes, true, true, false, true);
     }
 
-    private static RequestHead build(HttpHeadParser parser, String method, String target, boolean http11)
+    private static RequestHead build(
+            HttpHeadParser parser, String method, String target, boolean http11)
             throws BadMessageException {
         int queryStart = target.indexOf('?');
         String path = queryStart < 0 ? target : target.substring(0, queryStart);
@@ -145,7 +152,8 @@ public record RequestHead(
                 String rest = target.substring(slash);
                 return rest.startsWith("/") ? rest : "/" + rest;
             }
-            throw HttpHeadParser.badRequest("Host in the request line differs from the Host header");
+            throw HttpHeadParser.badRequest(
+                    "Host in the request line differs from the Host header");
         }
         throw HttpHeadParser.badRequest("Request target must start with /");
     }
@@ -156,7 +164,8 @@ public record RequestHead(
             char c = host.charAt(i);
             boolean valid = c > ' ' && c < 127 && "/\\@?#,<>\"'`{}|^;&=".indexOf(c) < 0;
             if (!valid) {
-                throw HttpHeadParser.badRequest("Invalid Host header (expected: host or host:port)");
+                throw HttpHeadParser.badRequest(
+                        "Invalid Host header (expected: host or host:port)");
             }
         }
     }

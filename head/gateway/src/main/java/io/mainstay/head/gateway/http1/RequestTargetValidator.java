@@ -11,7 +11,8 @@ public final class RequestTargetValidator {
         for (int i = 0; i < path.length(); i++) {
             char c = path.charAt(i);
             if (c <= ' ' || c == '\\' || c == '#' || c == 127) {
-                throw HttpHeadParser.badRequest("Path contains a character that must be percent-encoded");
+                throw HttpHeadParser.badRequest(
+                        "Path contains a character that must be percent-encoded");
             }
             if (c == '%') {
                 int value = decodePercent(path, i);
@@ -22,12 +23,14 @@ public final class RequestTargetValidator {
         }
         String dots = findDotSegment(path);
         if (dots != null) {
-            throw HttpHeadParser.badRequest("Path contains the dot segment '" + dots + "'; send a normalized path");
+            throw HttpHeadParser.badRequest(
+                    "Path contains the dot segment '" + dots + "'; send a normalized path");
         }
         for (int i = 0; query != null && i < query.length(); i++) {
             char c = query.charAt(i);
             if (c <= ' ' || c == '#' || c == 127) {
-                throw HttpHeadParser.badRequest("Query contains a character that must be percent-encoded");
+                throw HttpHeadParser.badRequest(
+                        "Query contains a character that must be percent-encoded");
             }
         }
     }
@@ -48,7 +51,8 @@ public final class RequestTargetValidator {
         int from = 0;
         for (int i = 0; i <= path.length(); i++) {
             char c = i == path.length() ? '/' : path.charAt(i);
-            boolean encoded = c == '%' && (decodePercent(path, i) == '/' || decodePercent(path, i) == '\\');
+            boolean encoded =
+                    c == '%' && (decodePercent(path, i) == '/' || decodePercent(path, i) == '\\');
             if (c == '/' || encoded) {
                 if (isDotSegment(path, from, i)) {
                     return path.substring(from, i);

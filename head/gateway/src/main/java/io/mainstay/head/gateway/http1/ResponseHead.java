@@ -12,7 +12,11 @@ import java.util.Arrays;
 /// @param keepAlive whether the connection can be reused
 /// @param hasHopByHopHeaders whether the response has hop-by-hop headers
 public record ResponseHead(
-        int status, HeaderFields fields, long length, boolean keepAlive, boolean hasHopByHopHeaders) {
+        int status,
+        HeaderFields fields,
+        long length,
+        boolean keepAlive,
+        boolean hasHopByHopHeaders) {
 
     public static final long CHUNKED = -1;
     public static final long UNTIL_CLOSE = -2;
@@ -29,7 +33,8 @@ public record ResponseHead(
             status = status * 10 + bytes[i] - '0';
         }
         if (!valid || status < 100 || (lineEnd > 12 && bytes[12] != ' ')) {
-            throw HttpHeadParser.badRequest("Malformed status line (expected, for example: HTTP/1.1 200)");
+            throw HttpHeadParser.badRequest(
+                    "Malformed status line (expected, for example: HTTP/1.1 200)");
         }
         return status;
     }
@@ -44,7 +49,11 @@ public record ResponseHead(
         parser.parseHeaders(lineEnd + 2, true);
         boolean noBody = headRequest || status < 200 || status == 204 || status == 304;
         long length =
-                noBody ? 0 : parser.chunked ? CHUNKED : parser.length >= 0 ? parser.length : UNTIL_CLOSE;
+                noBody
+                        ? 0
+                        : parser.chunked
+                                ? CHUNKED
+                                : parser.length >= 0 ? parser.length : UNTIL_CLOSE;
         return new ResponseHead(
                 status,
                 parser.fields,

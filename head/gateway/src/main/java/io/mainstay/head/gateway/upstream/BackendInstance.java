@@ -79,7 +79,10 @@ public final class BackendInstance {
         return certificateName.isEmpty() || !secure
                 ? this
                 : byCertificate.computeIfAbsent(
-                        certificateName, _ -> new BackendInstance(host, port, true, configured, certificateName, this));
+                        certificateName,
+                        _ ->
+                                new BackendInstance(
+                                        host, port, true, configured, certificateName, this));
     }
 
     /// Returns the name of the client certificate to present, or an empty string for none.
@@ -114,7 +117,8 @@ public final class BackendInstance {
     /// Shortens the idle timeout after the instance closed a connection that was idle for
     /// `idleForNanos`.
     void onIdleConnectionClosed(long idleForNanos) {
-        idleTimeoutNanos = Math.clamp(idleForNanos * 3 / 4, MIN_IDLE_TIMEOUT_NANOS, idleTimeoutNanos);
+        idleTimeoutNanos =
+                Math.clamp(idleForNanos * 3 / 4, MIN_IDLE_TIMEOUT_NANOS, idleTimeoutNanos);
     }
 
     /// Whether requests should go to other instances if possible.

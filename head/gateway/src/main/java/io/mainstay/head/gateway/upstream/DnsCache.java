@@ -18,7 +18,8 @@ final class DnsCache {
     private static final long TTL_NANOS = 10_000_000_000L;
     private static final int MAX_ENTRIES = 10_000;
 
-    private record CacheEntry(CompletableFuture<List<InetAddress>> addresses, long expiresAtNanos) {}
+    private record CacheEntry(
+            CompletableFuture<List<InetAddress>> addresses, long expiresAtNanos) {}
 
     private final Threads threads;
     private final Clock clock;

@@ -1,11 +1,11 @@
 package io.mainstay.head.gateway.upstream;
 
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.head.gateway.http1.BadMessageException;
 import io.mainstay.head.gateway.http1.ChunkedBodyWriter;
-import io.mainstay.head.gateway.http1.HttpHeadWriter;
 import io.mainstay.head.gateway.http1.Http1MessageReader;
+import io.mainstay.head.gateway.http1.HttpHeadWriter;
 import io.mainstay.head.gateway.http1.ResponseHead;
 import io.mainstay.head.gateway.upstream.UpstreamFailure.Cause;
 import io.netty.buffer.ByteBuf;
@@ -178,7 +178,10 @@ public final class Http1UpstreamConnection extends ChannelInboundHandlerAdapter
                 finish(!in.isReadable());
             }
         } catch (BadMessageException e) {
-            fail(new UpstreamFailure(Cause.BAD_RESPONSE, "sent an invalid HTTP response: " + e.getMessage()));
+            fail(
+                    new UpstreamFailure(
+                            Cause.BAD_RESPONSE,
+                            "sent an invalid HTTP response: " + e.getMessage()));
         } finally {
             in.release();
         }

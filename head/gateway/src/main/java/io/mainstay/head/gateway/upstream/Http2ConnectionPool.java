@@ -49,7 +49,8 @@ final class Http2ConnectionPool {
         pool.open(backend, connectTimeoutMs, new PendingConnect(backend, next));
     }
 
-    private static void openStream(BackendInstance backend, PooledConnection connection, UpstreamListener listener) {
+    private static void openStream(
+            BackendInstance backend, PooledConnection connection, UpstreamListener listener) {
         boolean reused = connection.requests++ > 0;
         Http2UpstreamStream stream = new Http2UpstreamStream(backend, listener, reused);
         new Http2StreamChannelBootstrap(connection.channel)

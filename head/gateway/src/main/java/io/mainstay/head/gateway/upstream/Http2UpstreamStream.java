@@ -1,11 +1,11 @@
 package io.mainstay.head.gateway.upstream;
 
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.head.gateway.http1.HopByHopHeaders;
 import io.mainstay.head.gateway.http1.Http1MessageReader;
-import io.mainstay.head.gateway.http1.ResponseHead;
 import io.mainstay.head.gateway.http1.Http2HeaderConverter;
+import io.mainstay.head.gateway.http1.ResponseHead;
 import io.mainstay.head.gateway.upstream.UpstreamFailure.Cause;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -143,7 +143,9 @@ final class Http2UpstreamStream extends ChannelInboundHandlerAdapter implements 
                     new ResponseHead(
                             status,
                             fields,
-                            endStream ? 0 : lengthKnown ? Long.parseLong(length) : ResponseHead.CHUNKED,
+                            endStream
+                                    ? 0
+                                    : lengthKnown ? Long.parseLong(length) : ResponseHead.CHUNKED,
                             true,
                             false));
             if (endStream) {

@@ -24,14 +24,18 @@ public final class UpstreamAddressGuard {
     /// @param loopbackOnly whether only this machine can reach the gateway
     /// @param isLocal tests whether an address belongs to this machine
     UpstreamAddressGuard(
-            Supplier<List<Endpoint>> ownEndpoints, boolean loopbackOnly, Predicate<InetAddress> isLocal) {
+            Supplier<List<Endpoint>> ownEndpoints,
+            boolean loopbackOnly,
+            Predicate<InetAddress> isLocal) {
         this.ownEndpoints = ownEndpoints;
         this.loopbackOnly = loopbackOnly;
         this.isLocal = isLocal;
     }
 
-    public static UpstreamAddressGuard of(Supplier<List<Endpoint>> ownEndpoints, boolean loopbackOnly) {
-        return new UpstreamAddressGuard(ownEndpoints, loopbackOnly, UpstreamAddressGuard::isLocalAddress);
+    public static UpstreamAddressGuard of(
+            Supplier<List<Endpoint>> ownEndpoints, boolean loopbackOnly) {
+        return new UpstreamAddressGuard(
+                ownEndpoints, loopbackOnly, UpstreamAddressGuard::isLocalAddress);
     }
 
     private static boolean isLocalAddress(InetAddress address) {
@@ -48,7 +52,8 @@ public final class UpstreamAddressGuard {
     /// @param configured whether an operator configured the address explicitly
     String rejectionReason(InetAddress address, int port, boolean configured) {
         if (address.isAnyLocalAddress() || address.isMulticastAddress()) {
-            return "no server can have the wildcard or multicast address " + address.getHostAddress();
+            return "no server can have the wildcard or multicast address "
+                    + address.getHostAddress();
         }
         if (address.isLinkLocalAddress()) {
             return address.getHostAddress() + " is a link-local address";
@@ -56,7 +61,8 @@ public final class UpstreamAddressGuard {
         if (port == 0) {
             return "no server can listen on port 0";
         }
-        Set<Integer> ports = ownEndpoints.get().stream().map(Endpoint::port).collect(Collectors.toSet());
+        Set<Integer> ports =
+                ownEndpoints.get().stream().map(Endpoint::port).collect(Collectors.toSet());
         if (ports.contains(port) && isLocal.test(address)) {
             return "port " + port + " is one of this node's own ports";
         }

@@ -1,7 +1,7 @@
 package io.mainstay.head.gateway.upstream;
 
-import io.mainstay.head.gateway.http1.HttpHeadWriter;
 import io.mainstay.head.gateway.http1.Http1MessageReader;
+import io.mainstay.head.gateway.http1.HttpHeadWriter;
 import io.mainstay.head.gateway.upstream.UpstreamFailure.Cause;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Threads;
@@ -52,9 +52,11 @@ public final class UpstreamConnectionPool {
     /// The state shared by the pools of all event loops.
     ///
     /// @param tls for services that use TLS
-    public record Context(DnsCache dns, UpstreamAddressGuard guard, Clock clock, TlsContextProvider tls) {
+    public record Context(
+            DnsCache dns, UpstreamAddressGuard guard, Clock clock, TlsContextProvider tls) {
 
-        public static Context of(Threads threads, UpstreamAddressGuard guard, Clock clock, TlsContextProvider tls) {
+        public static Context of(
+                Threads threads, UpstreamAddressGuard guard, Clock clock, TlsContextProvider tls) {
             return new Context(new DnsCache(threads, clock), guard, clock, tls);
         }
     }
@@ -67,7 +69,8 @@ public final class UpstreamConnectionPool {
     private final Map<BackendInstance, ArrayDeque<Http1UpstreamConnection>> idle = new HashMap<>();
 
     /// @param channelType the socket channel class that matches the event loop
-    public UpstreamConnectionPool(EventLoop loop, Class<? extends Channel> channelType, Context shared) {
+    public UpstreamConnectionPool(
+            EventLoop loop, Class<? extends Channel> channelType, Context shared) {
         this.http2Pool = new Http2ConnectionPool(this);
         this.loop = loop;
         this.channelType = channelType;
@@ -79,7 +82,8 @@ public final class UpstreamConnectionPool {
     }
 
     /// Like [#acquire], but opens a stream on a multiplexed HTTP/2 connection.
-    public void acquireStream(BackendInstance backend, int connectTimeoutMs, UpstreamListener listener) {
+    public void acquireStream(
+            BackendInstance backend, int connectTimeoutMs, UpstreamListener listener) {
         http2Pool.acquire(backend, connectTimeoutMs, listener);
     }
 
@@ -87,7 +91,11 @@ public final class UpstreamConnectionPool {
     ///
     /// @param newConnection whether to bypass the idle connections
     /// @param connectTimeoutMs the timeout for opening a connection
-    public void acquire(BackendInstance backend, boolean newConnection, int connectTimeoutMs, UpstreamListener listener) {
+    public void acquire(
+            BackendInstance backend,
+            boolean newConnection,
+            int connectTimeoutMs,
+            UpstreamListener listener) {
         Http1UpstreamConnection pooled = newConnection ? null : pollIdle(backend);
         if (pooled != null) {
             pooled.assign(listener);
@@ -180,7 +188,12 @@ public final class UpstreamConnectionPool {
                                                         Cause.UNKNOWN_HOST,
                                                         "has a host name that cannot be resolved"));
                                     } else {
-                                        connect(backend, found, 0, connectTimeoutMs, connectHandler);
+                                        connect(
+                                                backend,
+                                                found,
+                                                0,
+                                                connectTimeoutMs,
+                                                connectHandler);
                                     }
                                 }));
     }
@@ -206,9 +219,12 @@ public final class UpstreamConnectionPool {
             int connectTimeoutMs,
             ConnectHandler connectHandler) {
         InetAddress address = addresses.get(index);
-        String rejection = shared.guard.rejectionReason(address, backend.port(), backend.isConfigured());
+        String rejection =
+                shared.guard.rejectionReason(address, backend.port(), backend.isConfigured());
         if (!rejection.isEmpty()) {
-            connectHandler.onFailure(new UpstreamFailure(Cause.FORBIDDEN, "is not an allowed gateway target: " + rejection));
+            connectHandler.onFailure(
+                    new UpstreamFailure(
+                            Cause.FORBIDDEN, "is not an allowed gateway target: " + rejection));
             return;
         }
         SslContext tls;
@@ -228,7 +244,9 @@ public final class UpstreamConnectionPool {
                         .channel(channelType)
                         .option(ChannelOption.TCP_NODELAY, true)
                         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectTimeoutMs)
-                        .option(ChannelOption.WRITE_BUFFER_WATER_MARK, Http1MessageReader.WATER_MARK)
+                        .option(
+                                ChannelOption.WRITE_BUFFER_WATER_MARK,
+                                Http1MessageReader.WATER_MARK)
                         .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
                         .option(
                                 ChannelOption.RECVBUF_ALLOCATOR,
@@ -248,8 +266,12 @@ public final class UpstreamConnectionPool {
                                 timedOut
                                         ? new UpstreamFailure(
                                                 Cause.CONNECT_TIMEOUT,
-                                                "did not accept a connection within " + connectTimeoutMs + " ms")
-                                        : new UpstreamFailure(Cause.REFUSED, "refused the connection or is unreachable"));
+                                                "did not accept a connection within "
+                                                        + connectTimeoutMs
+                                                        + " ms")
+                                        : new UpstreamFailure(
+                                                Cause.REFUSED,
+                                                "refused the connection or is unreachable"));
                     }
                 });
     }
@@ -264,7 +286,8 @@ public final class UpstreamConnectionPool {
                             context.newHandler(channel.alloc(), backend.host(), backend.port());
                     if (!connectHandler.protocol().isEmpty()) {
                         SSLParameters parameters = tls.engine().getSSLParameters();
-                        parameters.setApplicationProtocols(new String[] {connectHandler.protocol()});
+                        parameters.setApplicationProtocols(
+                                new String[] {connectHandler.protocol()});
                         tls.engine().setSSLParameters(parameters);
                     }
                     channel.pipeline().addLast(tls);
@@ -311,7 +334,9 @@ public final class UpstreamConnectionPool {
     void onConnectionClosed(Http1UpstreamConnection connection) {
         ArrayDeque<Http1UpstreamConnection> idleConnections = idle.get(connection.backend());
         if (idleConnections != null && idleConnections.remove(connection)) {
-            connection.backend().onIdleConnectionClosed(shared.clock.nanoTime() - connection.idleSinceNanos());
+            connection
+                    .backend()
+                    .onIdleConnectionClosed(shared.clock.nanoTime() - connection.idleSinceNanos());
             if (idleConnections.isEmpty()) {
                 idle.remove(connection.backend());
             }
@@ -323,7 +348,8 @@ public final class UpstreamConnectionPool {
         long now = shared.clock.nanoTime();
         for (ArrayDeque<Http1UpstreamConnection> idleConnections : List.copyOf(idle.values())) {
             Http1UpstreamConnection oldest = idleConnections.peekFirst();
-            while (oldest != null && now - oldest.idleSinceNanos() > oldest.backend().idleTimeoutNanos()) {
+            while (oldest != null
+                    && now - oldest.idleSinceNanos() > oldest.backend().idleTimeoutNanos()) {
                 idleConnections.pollFirst().context().close();
                 oldest = idleConnections.peekFirst();
             }

@@ -4,8 +4,8 @@ import io.mainstay.gateway.filter.LoadBalancingPolicy;
 import io.mainstay.gateway.filter.TargetUrl;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.platform.Clock;
-import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
 
@@ -82,14 +82,19 @@ public final class UpstreamLoadBalancer {
         BackendInstance cached = backends.get(key);
         return cached != null
                 ? cached
-                : backends.computeIfAbsent(key, _ -> new BackendInstance(host, port, secure, configured));
+                : backends.computeIfAbsent(
+                        key, _ -> new BackendInstance(host, port, secure, configured));
     }
 
     /// Chooses the instance for a request to `url`.
     ///
     /// @param tried the instances that have already failed for this request
     /// @return `null` if no untried instance is up
-    public @Nullable BackendInstance choose(TargetUrl url, LoadBalancingPolicy balance, GatewayRequest request, Set<BackendInstance> tried) {
+    public @Nullable BackendInstance choose(
+            TargetUrl url,
+            LoadBalancingPolicy balance,
+            GatewayRequest request,
+            Set<BackendInstance> tried) {
         if (!url.scheme().equals("lb")) {
             BackendInstance cached = addresses.get(url);
             return cached != null ? cached : backendForUrl(url);
@@ -99,7 +104,8 @@ public final class UpstreamLoadBalancer {
             return null;
         }
         Candidates sameZone = balance.zoneFirst() ? all.sameZone : null;
-        Candidates candidates = sameZone != null && hasHealthyInstance(sameZone, tried) ? sameZone : all;
+        Candidates candidates =
+                sameZone != null && hasHealthyInstance(sameZone, tried) ? sameZone : all;
         return switch (balance.kind()) {
             case ROUND_ROBIN -> roundRobin(candidates, balance.slowStartMs(), tried);
             case LEAST_REQUESTS -> leastRequests(candidates, balance.slowStartMs(), tried);
@@ -115,7 +121,8 @@ public final class UpstreamLoadBalancer {
     /// Returns all instances that are up and not ejected.
     public List<BackendInstance> healthyInstances(TargetUrl url, LoadBalancingPolicy balance) {
         long now = clock.nanoTime();
-        Candidates candidates = url.scheme().equals("lb") ? candidatesFor(url.host(), balance) : null;
+        Candidates candidates =
+                url.scheme().equals("lb") ? candidatesFor(url.host(), balance) : null;
         List<BackendInstance> all =
                 url.scheme().startsWith("http")
                         ? List.of(backendForUrl(url))
@@ -126,7 +133,8 @@ public final class UpstreamLoadBalancer {
     /// Whether any of the candidates is neither ejected nor already tried.
     private boolean hasHealthyInstance(Candidates some, Set<BackendInstance> tried) {
         long now = clock.nanoTime();
-        return some.backends.stream().anyMatch(backend -> !backend.isEjected(now) && !tried.contains(backend));
+        return some.backends.stream()
+                .anyMatch(backend -> !backend.isEjected(now) && !tried.contains(backend));
     }
 
     /// Returns the fraction of its normal load, 0.1 to 1, that a recently started instance
@@ -141,13 +149,15 @@ public final class UpstreamLoadBalancer {
             addresses.clear();
             backends.clear();
         }
-        BackendInstance created = backend(url.host(), url.effectivePort(), url.isSecure(), url.operatorDefined());
+        BackendInstance created =
+                backend(url.host(), url.effectivePort(), url.isSecure(), url.operatorDefined());
         addresses.put(url, created);
         return created;
     }
 
     /// Whether the service has an instance that was not tried yet. Always `false` for a direct URL.
-    public boolean hasUntried(TargetUrl url, LoadBalancingPolicy balance, Set<BackendInstance> tried) {
+    public boolean hasUntried(
+            TargetUrl url, LoadBalancingPolicy balance, Set<BackendInstance> tried) {
         if (!url.scheme().equals("lb")) {
             return false;
         }
@@ -196,14 +206,19 @@ public final class UpstreamLoadBalancer {
     }
 
     @SuppressWarnings("ReferenceEquality") // each change creates a new view
-    private static boolean sameView(@Nullable ServiceInstancesView backend, ServiceInstancesView other) {
+    private static boolean sameView(
+            @Nullable ServiceInstancesView backend, ServiceInstancesView other) {
         return backend == other;
     }
 
-    private Candidates buildCandidates(ServiceInstancesView view, Map<String, String> requiredLabels) {
+    private Candidates buildCandidates(
+            ServiceInstancesView view, Map<String, String> requiredLabels) {
         List<RegisteredInstance> up =
                 view.instances().stream()
-                        .filter(backend -> backend.status() == ServiceInstanceStatus.UP && backend.weight() > 0)
+                        .filter(
+                                backend ->
+                                        backend.status() == ServiceInstanceStatus.UP
+                                                && backend.weight() > 0)
                         .filter(backend -> matchesLabels(backend, requiredLabels))
                         .toList();
         List<RegisteredInstance> sameZone =
@@ -214,7 +229,8 @@ public final class UpstreamLoadBalancer {
         return buildCandidates(view, up, some ? buildCandidates(view, sameZone, null) : null);
     }
 
-    private static boolean matchesLabels(RegisteredInstance instance, Map<String, String> requiredLabels) {
+    private static boolean matchesLabels(
+            RegisteredInstance instance, Map<String, String> requiredLabels) {
         return requiredLabels.entrySet().stream()
                 .allMatch(
                         wanted ->
@@ -223,7 +239,10 @@ public final class UpstreamLoadBalancer {
                                                 .equals(instance.metadata().get(wanted.getKey())));
     }
 
-    private Candidates buildCandidates(ServiceInstancesView view, List<RegisteredInstance> instances, @Nullable Candidates sameZone) {
+    private Candidates buildCandidates(
+            ServiceInstancesView view,
+            List<RegisteredInstance> instances,
+            @Nullable Candidates sameZone) {
         List<BackendInstance> up = new ArrayList<>();
         long[] sums = new long[instances.size()];
         long[] sinceMs = new long[instances.size()];
@@ -245,7 +264,8 @@ public final class UpstreamLoadBalancer {
         return new Candidates(view, List.copyOf(up), sums, equal, sinceMs, sameZone);
     }
 
-    private @Nullable BackendInstance leastRequests(Candidates candidates, long slowStartMs, Set<BackendInstance> tried) {
+    private @Nullable BackendInstance leastRequests(
+            Candidates candidates, long slowStartMs, Set<BackendInstance> tried) {
         List<BackendInstance> all = candidates.backends;
         int from = counter.getAndIncrement() & Integer.MAX_VALUE;
         long now = clock.nanoTime();
@@ -254,7 +274,8 @@ public final class UpstreamLoadBalancer {
         for (int i = 0; i < all.size(); i++) {
             int index = (from + i) % all.size();
             BackendInstance backend = all.get(index);
-            double weight = candidates.weight(index) * slowStartFactor(candidates, index, slowStartMs);
+            double weight =
+                    candidates.weight(index) * slowStartFactor(candidates, index, slowStartMs);
             // An ejected instance ranks behind all others.
             double load = (backend.inFlight() + 1.0) / weight + (backend.isEjected(now) ? 1e9 : 0);
             if (load < minLoad && !tried.contains(backend)) {
@@ -267,7 +288,8 @@ public final class UpstreamLoadBalancer {
 
     /// Chooses by weighted rendezvous hashing, so that removing an instance moves only its own
     /// keys.
-    private @Nullable BackendInstance rendezvousHash(Candidates candidates, String key, Set<BackendInstance> tried) {
+    private @Nullable BackendInstance rendezvousHash(
+            Candidates candidates, String key, Set<BackendInstance> tried) {
         long now = clock.nanoTime();
         BackendInstance best = null;
         double highest = Double.NEGATIVE_INFINITY;
@@ -291,7 +313,8 @@ public final class UpstreamLoadBalancer {
         return ((mixed ^ (mixed >>> 32)) >>> 11) * 0x1.0p-53 + 0x1.0p-54;
     }
 
-    private @Nullable BackendInstance roundRobin(Candidates candidates, long slowStartMs, Set<BackendInstance> tried) {
+    private @Nullable BackendInstance roundRobin(
+            Candidates candidates, long slowStartMs, Set<BackendInstance> tried) {
         List<BackendInstance> all = candidates.backends;
         int next = counter.getAndIncrement() & Integer.MAX_VALUE;
         int from = candidates.equalWeights ? next % all.size() : weightedIndex(candidates, next);
@@ -306,7 +329,8 @@ public final class UpstreamLoadBalancer {
             }
             if (backend.isEjected(now)) {
                 ejected = ejected == null ? backend : ejected;
-            } else if (next * PLASTIC_RATIO_STEP % 1 < slowStartFactor(candidates, index, slowStartMs)) {
+            } else if (next * PLASTIC_RATIO_STEP % 1
+                    < slowStartFactor(candidates, index, slowStartMs)) {
                 return backend;
             } else {
                 warmingUp = warmingUp == null ? backend : warmingUp;

@@ -41,9 +41,11 @@ class UpstreamAddressGuardTest {
         InetAddress loopback = address(127, 0, 0, 2);
         assertThat(guard(true).rejectionReason(loopback, 80, false)).isEmpty();
         assertThat(guard(false).rejectionReason(loopback, 80, true)).isEmpty();
-        assertThat(guard(false).rejectionReason(loopback, 80, false)).contains("its own machine only");
+        assertThat(guard(false).rejectionReason(loopback, 80, false))
+                .contains("its own machine only");
         InetAddress mapped = address(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255, 127, 0, 0, 1);
-        assertThat(guard(false).rejectionReason(mapped, 80, false)).contains("its own machine only");
+        assertThat(guard(false).rejectionReason(mapped, 80, false))
+                .contains("its own machine only");
     }
 
     @Test

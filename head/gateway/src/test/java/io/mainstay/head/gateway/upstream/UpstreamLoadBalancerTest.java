@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.gateway.filter.LoadBalancingPolicy;
 import io.mainstay.gateway.filter.PlanSettings;
 import io.mainstay.gateway.filter.TargetUrl;
-import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.http.GatewayRequest;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.platform.Clock;
-import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.InstanceKey;
-import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.LeaseTerms;
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
 
 import org.junit.jupiter.api.Test;
@@ -74,10 +74,18 @@ class UpstreamLoadBalancerTest {
         for (int i = 0; i < metadata.length; i += 2) {
             given.put(metadata[i], metadata[i + 1]);
         }
-        LoadBalancingPolicy balance = LoadBalancingPolicy.of(new PlanSettings(given), new PlanSettings(new TreeMap<>()));
+        LoadBalancingPolicy balance =
+                LoadBalancingPolicy.of(new PlanSettings(given), new PlanSettings(new TreeMap<>()));
         GatewayRequest request =
                 new GatewayRequest(
-                        "GET", "/", null, new HeaderFields(), new InetSocketAddress(1), false, 0, nowMs);
+                        "GET",
+                        "/",
+                        null,
+                        new HeaderFields(),
+                        new InetSocketAddress(1),
+                        false,
+                        0,
+                        nowMs);
         Map<Integer, Integer> counts = new TreeMap<>();
         for (int i = 0; i < 1_000; i++) {
             BackendInstance chosen =
@@ -89,7 +97,8 @@ class UpstreamLoadBalancerTest {
 
     private void register(RegisteredInstance... instances) {
         services.put(
-                "ORDERS", new ServiceInstancesView("default", "ORDERS", 1, List.of(instances), Map.of()));
+                "ORDERS",
+                new ServiceInstancesView("default", "ORDERS", 1, List.of(instances), Map.of()));
     }
 
     @Test

@@ -1,8 +1,8 @@
 package io.mainstay.head.zookeeper.wire;
 
 import io.mainstay.coordination.tree.Acl;
-import io.mainstay.coordination.tree.ZnodeChildren;
 import io.mainstay.coordination.tree.Znode;
+import io.mainstay.coordination.tree.ZnodeChildren;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 
@@ -79,7 +79,9 @@ public final class JuteWriter {
     public JuteWriter writeAcl(List<Acl> entries) {
         writeInt(entries.size());
         for (Acl entry : entries) {
-            writeInt(entry.permissions()).writeString(entry.identity().scheme()).writeString(entry.identity().id());
+            writeInt(entry.permissions())
+                    .writeString(entry.identity().scheme())
+                    .writeString(entry.identity().id());
         }
         return this;
     }

@@ -47,7 +47,9 @@ public final class ZooKeeperFrameDecoder extends ByteToMessageDecoder {
         }
         int length = in.getInt(in.readerIndex());
         if (isFirstFrame && isFourLetterWord(length)) {
-            out.add(new FourLetterWord(in.readCharSequence(4, StandardCharsets.US_ASCII).toString()));
+            out.add(
+                    new FourLetterWord(
+                            in.readCharSequence(4, StandardCharsets.US_ASCII).toString()));
             in.skipBytes(in.readableBytes());
             return;
         }
