@@ -81,7 +81,7 @@ record SeataBranchCaller(
                 call,
                 response -> {
                     CallResult result =
-                            response.isUnknownXaBranch() && hasWaitedForXaBranch(call, target)
+                            response.isUnknownXaBranch() && hasWaitedForXaBranch(call, target, found.getFirst())
                                     ? CallResult.SUCCESS
                                     : response.result(target.type(), call.op());
                     if (isEngine) {
@@ -110,14 +110,13 @@ record SeataBranchCaller(
     ///
     /// An instance that is not connected to this node may still hold the prepared branch. The
     /// deadline is Seata's, extended after an outage so that this instance can reconnect.
-    private boolean hasWaitedForXaBranch(BranchCall call, SeataBranchTarget target) {
+    private boolean hasWaitedForXaBranch(BranchCall call, SeataBranchTarget target, SeataConnection connection) {
         if (call.op() == BranchOperation.ROLLBACK && target.client().isEmpty()) {
             // Format level 4 cannot store that a branch failed in phase one, which is the usual
             // cause. The earlier branches keep their rows locked during this wait.
             return call.attempt() >= UNREPORTED_ROLLBACK_ATTEMPTS;
         }
-        return unknown.recordUnknown(call.gid(), call.branch())
-                && transactions
+        return unknown.recordUnknown(call.gid(), call.branch(), connection) && transactions
                         .find(call.gid())
                         .filter(SeataBranchCaller::isPastXaDeadline)
                         .isPresent();

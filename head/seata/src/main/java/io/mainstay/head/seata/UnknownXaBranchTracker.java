@@ -15,12 +15,17 @@ final class UnknownXaBranchTracker {
     /// Clients reconnect every 10 s, and an RM may need a second attempt after its TM.
     private static final long MIN_WAIT_NANOS = Duration.ofSeconds(30).toNanos();
 
-    /// A longer time between two responses is an outage, and restarts the wait.
+    /// A longer time between two responses is an outage, and restarts the wait, unless both came
+    /// over the same connection. A client whose threads wait for the rows that this transaction
+    /// holds can be that slow again and again, and the rollback would never end.
     private static final long MAX_GAP_NANOS = Duration.ofSeconds(25).toNanos();
+
+    /// Longer than the longest backoff between two calls.
+    private static final long RETENTION_NANOS = Duration.ofMinutes(10).toNanos();
 
     private record Key(String xid, String branch) {}
 
-    private record Wait(long firstNanos, long lastNanos) {}
+    private record Wait(long firstNanos, long lastNanos, Object connection) {}
 
     private final LongSupplier nanoTime;
 
@@ -34,16 +39,21 @@ final class UnknownXaBranchTracker {
     }
 
     /// Records that no instance knows the branch, and returns whether that has lasted long enough.
-    synchronized boolean recordUnknown(String xid, String branch) {
+    ///
+    /// @param connection the first connection that was asked
+    synchronized boolean recordUnknown(String xid, String branch, Object connection) {
         long now = nanoTime.getAsLong();
         if (now - purgedNanos > MAX_GAP_NANOS) {
-            waits.values().removeIf(wait -> now - wait.lastNanos() > MAX_GAP_NANOS);
+            waits.values().removeIf(wait -> now - wait.lastNanos() > RETENTION_NANOS);
             purgedNanos = now;
         }
         Key key = new Key(xid, branch);
         Wait old = waits.get(key);
-        long first = old == null || now - old.lastNanos() > MAX_GAP_NANOS ? now : old.firstNanos();
-        waits.put(key, new Wait(first, now));
+        long first = now;
+        if (old != null && (now - old.lastNanos() <= MAX_GAP_NANOS || old.connection().equals(connection))) {
+            first = old.firstNanos();
+        }
+        waits.put(key, new Wait(first, now, connection));
         return now - first >= MIN_WAIT_NANOS;
     }
 }

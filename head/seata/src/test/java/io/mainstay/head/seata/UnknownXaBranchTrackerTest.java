@@ -13,8 +13,20 @@ class UnknownXaBranchTrackerTest {
     private final UnknownXaBranchTracker unknown = new UnknownXaBranchTracker(nanos::get);
 
     private boolean hasWaitedAt(int second, String branch) {
+        return hasWaitedAt(second, branch, new Object());
+    }
+
+    private boolean hasWaitedAt(int second, String branch, Object connection) {
         nanos.set(TimeUnit.SECONDS.toNanos(second));
-        return unknown.recordUnknown("xid", branch);
+        return unknown.recordUnknown("xid", branch, connection);
+    }
+
+    @Test
+    void slowClientOnOneConnectionDoesNotRestartTheWait() {
+        Object connection = new Object();
+        assertThat(hasWaitedAt(0, "1", connection)).isFalse();
+        assertThat(hasWaitedAt(20, "1", connection)).isFalse();
+        assertThat(hasWaitedAt(51, "1", connection)).isTrue();
     }
 
     @Test
