@@ -36,7 +36,7 @@ import java.util.stream.Collectors;
 class CoordinationFaultsTest {
 
     private static final boolean LONG = Boolean.getBoolean("mainstay.long");
-    private static final int FAULTS = LONG ? 100 : Integer.getInteger("faults", 2);
+    private static final int FAULTS = Integer.getInteger("faults", LONG ? 100 : 2);
     private static final int LOCK_HANDOVERS = 500;
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 

@@ -33,7 +33,7 @@ import java.util.concurrent.TimeUnit;
 class QueueFaultsTest {
 
     private static final boolean LONG = Boolean.getBoolean("mainstay.long");
-    private static final int FAULTS = LONG ? 400 : Integer.getInteger("faults", 1);
+    private static final int FAULTS = Integer.getInteger("faults", LONG ? 400 : 1);
     private static final int QUEUES = 3;
     private static final int PER_SECOND = LONG ? 300 : 30;
     private static final int MIN_CONFIRMED = (LONG ? 1_250 : 200) * FAULTS;

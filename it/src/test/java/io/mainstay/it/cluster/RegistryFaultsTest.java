@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 class RegistryFaultsTest {
 
     private static final int FAULTS =
-            Boolean.getBoolean("mainstay.long") ? 400 : Integer.getInteger("faults", 1);
+            Integer.getInteger("faults", Boolean.getBoolean("mainstay.long") ? 400 : 1);
 
     /// Whether to cut links with proxies even where network namespaces are available.
     private static final boolean PROXIED = Boolean.getBoolean("proxied");
