@@ -21,12 +21,12 @@ class ExplicitNumbersTest {
     private static final Set<String> IN_MEMORY_ONLY =
             Set.of(
                     "EntryIndex",
-                    "FormCaches",
+                    "NamespaceResponseCaches",
                     "NodeHistory",
                     "HistorySampler",
-                    "JoinedPublish",
+                    "PublishOutcomeAggregator",
                     "MessageProperties",
-                    "Rank",
+                    "RoutePriority",
                     "SampleRing",
                     "TrafficCounters");
 
