@@ -6,13 +6,13 @@ info:
     name: Apache-2.0
     identifier: Apache-2.0
   description: |
-    The API of the port `http` (8700), for people and their tools; the commands of `mainstay` and the console speak nothing else.
+    The API on the `http` listener (port 8700), for operators and their tools. The `mainstay` CLI and the console use only this API.
 
-    Without users a node on loopback is open. With users each call needs the credentials of one: Basic, a token as Bearer, or the
-    cookie of a session. What a role may do: a VIEWER reads, an OPERATOR also changes what is registered, an ADMIN also sees and
-    changes users; a SERVICE and a CLIENT have no part in this API.
+    A node that listens on loopback and has no users requires no authentication. Once users exist, each request needs credentials:
+    HTTP Basic, a Bearer token, or a session cookie. A VIEWER can read, an OPERATOR can also change resources, and an ADMIN can also
+    view and manage users. The SERVICE and CLIENT roles have no access, except as stated under the `coordination` tag.
 
-    A field that is here stays; new ones may come. Times ending in `Ms` are Unix milliseconds or durations in milliseconds.
+    Fields are never removed, but new ones may be added. A field whose name ends in `Ms` is a Unix time or a duration in milliseconds.
 servers:
   - url: http://127.0.0.1:8700
 security:
@@ -21,55 +21,55 @@ security:
   - session: []
 tags:
   - name: node
-    description: The node as a whole.
+    description: Health, metrics, backup and access settings of the node.
   - name: cluster
-    description: Several nodes that are one.
+    description: Cluster membership, replicas and leadership.
   - name: session
-    description: Signing in with a browser.
+    description: Browser sign-in.
   - name: users
     description: Users, passwords and tokens.
   - name: registry
     description: Services and their instances.
   - name: transactions
-    description: Transactions across services. Clients begin them at the port `dtm`.
+    description: Global transactions across services. Clients begin them on the `dtm` listener.
   - name: messaging
-    description: Queues and what leads to them.
+    description: Queues, exchanges, bindings, topics and their clients.
   - name: gateway
-    description: Routes of the gateway.
+    description: Gateway routes.
   - name: coordination
-    description: Znodes, and locks with their sessions. A SERVICE may hold locks and count.
+    description: Znodes, locks and their sessions. The SERVICE role can use locks and counters.
 paths:
   /livez:
     get:
       tags: [node]
       operationId: alive
-      summary: Whether the process answers. Needs no credentials; HEAD is taken, too.
+      summary: Liveness probe. Needs no credentials, and also accepts HEAD.
       security: []
       responses:
         "200":
-          description: It does.
+          description: The process is responding.
           content: { text/plain: { schema: { type: string } } }
   /readyz:
     get:
       tags: [node]
       operationId: ready
-      summary: Whether clients are served. Needs no credentials; HEAD is taken, too.
+      summary: Readiness probe, which reports whether the node serves clients. Needs no credentials, and also accepts HEAD.
       security: []
       responses:
         "200":
-          description: Every raft group has a leader and the journal takes writes.
+          description: Every raft group has a leader and the journal accepts writes.
           content: { text/plain: { schema: { type: string } } }
         "503":
-          description: Not yet, or no more.
+          description: The node is not ready yet, or is no longer ready.
           content: { text/plain: { schema: { type: string } } }
   /metrics:
     get:
       tags: [node]
       operationId: metrics
-      summary: Metrics in Prometheus' text format. Right of a VIEWER.
+      summary: Returns metrics in the Prometheus text format. Requires the VIEWER role.
       responses:
         "200":
-          description: The present metrics.
+          description: The current metrics.
           content: { text/plain: { schema: { type: string } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -77,10 +77,10 @@ paths:
     get:
       tags: [node]
       operationId: describe
-      summary: This file. Right of a VIEWER.
+      summary: Returns this OpenAPI document. Requires the VIEWER role.
       responses:
         "200":
-          description: OpenAPI 3.1.
+          description: An OpenAPI 3.1 document.
           content: { application/yaml: { schema: { type: string } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -88,10 +88,10 @@ paths:
     get:
       tags: [node]
       operationId: overview
-      summary: Figures of the node. Right of a VIEWER.
+      summary: Returns the node's status and statistics. Requires the VIEWER role.
       responses:
         "200":
-          description: Name, version, addresses, memory, journal, raft groups and totals of the registry.
+          description: Name, version, addresses, memory, journal, raft groups and registry totals.
           content: { application/json: { schema: { $ref: "#/components/schemas/Overview" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -99,13 +99,13 @@ paths:
     get:
       tags: [node]
       operationId: history
-      summary: What the node remembers of its last day. Right of a VIEWER.
+      summary: Returns the node's statistics and events for up to the last 24 hours. Requires the VIEWER role.
       parameters:
-        - { name: lastMs, in: query, description: How far back., schema: { type: integer, minimum: 1, maximum: 86400000, default: 600000 } }
-        - { name: stepMs, in: query, description: "5000, which reaches back an hour, or 60000. Absent: the shortest that reaches back so far.", schema: { type: integer, enum: [5000, 60000] } }
+        - { name: lastMs, in: query, description: "Length of the period, which ends now.", schema: { type: integer, minimum: 1, maximum: 86400000, default: 600000 } }
+        - { name: stepMs, in: query, description: "Sampling interval: 5000 (kept for one hour) or 60000. Default: the shortest interval that covers the period.", schema: { type: integer, enum: [5000, 60000] } }
       responses:
         "200":
-          description: Columns of figures and the events of that time.
+          description: The time series and the events of the period.
           content: { application/json: { schema: { $ref: "#/components/schemas/History" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -114,10 +114,10 @@ paths:
     get:
       tags: [node]
       operationId: backup
-      summary: A backup of the whole node, as it is at one moment, for `mainstay restore`. Users' hashes and all messages are in it. Right of an ADMIN.
+      summary: Streams a point-in-time backup of the whole node, for `mainstay restore`. It contains password hashes and all messages. Requires the ADMIN role.
       responses:
         "200":
-          description: Frames with checksums. One of them ends the backup; without it the answer is none.
+          description: A sequence of checksummed frames. The backup is valid only if it includes the end frame.
           content: { application/octet-stream: { schema: { type: string, format: binary } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -126,31 +126,31 @@ paths:
     get:
       tags: [node]
       operationId: access
-      summary: Who may come in where, and who does so without credentials. Right of a VIEWER.
+      summary: Returns which ports require authentication, and which clients are connected without credentials. Requires the VIEWER role.
       responses:
         "200":
-          description: By port, in words and by name.
+          description: The access rule of each port, and the unauthenticated clients by name.
           content: { application/json: { schema: { $ref: "#/components/schemas/Access" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
     put:
       tags: [node]
       operationId: changeAccess
-      summary: Has ports ask for credentials, or lets everybody on this machine in, whatever users are made later. Right of an ADMIN.
+      summary: Closes ports, so that they require credentials, or opens them to all local clients, even if users are created later. Requires the ADMIN role.
       requestBody:
         required: true
         content:
           application/json:
             schema:
               type: object
-              description: Exactly one of the two.
+              description: Specify exactly one of `close` and `open`.
               additionalProperties: false
               properties:
                 close: { type: array, items: { $ref: "#/components/schemas/Port" } }
                 open: { type: array, items: { $ref: "#/components/schemas/Port" } }
       responses:
         "200":
-          description: The state that these ports have now, and the revision of users.
+          description: The new state of these ports, and the revision of the user table.
           content:
             application/json:
               schema:
@@ -163,17 +163,17 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "409":
-          description: Other machines can reach the node, so that every port asks for credentials.
+          description: The node is reachable from other machines, so every port requires credentials.
           content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/cluster:
     get:
       tags: [cluster]
       operationId: cluster
-      summary: The nodes of the cluster and its raft groups, as all nodes that answer within two seconds tell of them. Right of a VIEWER.
+      summary: Returns the cluster's nodes and raft groups, as reported by all nodes that respond within two seconds. Requires the VIEWER role.
       responses:
         "200":
-          description: Nodes, raft groups, and what may be lost.
+          description: The nodes, the raft groups, and the failures that the cluster can tolerate.
           content: { application/json: { schema: { $ref: "#/components/schemas/Cluster" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -182,7 +182,7 @@ paths:
     post:
       tags: [cluster]
       operationId: invite
-      summary: Lets one more node in, within an hour. The first invitation opens the port for other nodes. Right of an ADMIN.
+      summary: Creates an invitation with which one node can join within an hour. The first invitation opens the peer port. Requires the ADMIN role.
       requestBody:
         required: true
         content:
@@ -191,10 +191,10 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                address: { type: string, description: "`host` or `host:port` at which other machines reach this node; needed for the first invitation.", example: "10.0.0.7:7000" }
+                address: { type: string, description: The `host` or `host:port` at which other machines reach this node. Required for the first invitation., example: "10.0.0.7:7000" }
       responses:
         "200":
-          description: For `mainstay start --join ADDRESS --token TOKEN` on the next machine. The token is shown this once.
+          description: The values for `mainstay start --join ADDRESS --token TOKEN` on the new machine. The token is returned only once.
           content:
             application/json:
               schema:
@@ -202,7 +202,7 @@ paths:
                 properties:
                   address: { type: string }
                   token: { type: string }
-                  note: { type: string, description: What else is to be done. }
+                  note: { type: string, description: Further steps that the operator must take. }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -212,7 +212,7 @@ paths:
     post:
       tags: [cluster]
       operationId: finalizeUpgrade
-      summary: Ends an upgrade. From here on the nodes write what only their new release reads. Right of an ADMIN.
+      summary: Finalizes an upgrade. The nodes then write formats that only the new release can read. Requires the ADMIN role.
       requestBody:
         required: true
         content:
@@ -221,10 +221,10 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                dryRun: { type: boolean, description: Only says what would happen. }
+                dryRun: { type: boolean, description: Reports the effect without changing anything. }
       responses:
         "200":
-          description: The formats before and after.
+          description: The previous and the new format level.
           content:
             application/json:
               schema:
@@ -242,10 +242,10 @@ paths:
     post:
       tags: [cluster]
       operationId: replaceAuthority
-      summary: Gives all nodes certificates of a new authority; answers when all have them, which may take a minute. Right of an ADMIN.
+      summary: Rotates the cluster CA and issues new certificates to all nodes. Responds when all nodes have them, which can take a minute. Requires the ADMIN role.
       responses:
         "200":
-          description: It is done.
+          description: The CA was replaced.
           content: { application/json: { schema: { type: object } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -257,15 +257,15 @@ paths:
     delete:
       tags: [cluster]
       operationId: removeNode
-      summary: Takes a node out of the cluster for good, whether it runs or not; its process ends. Refused if the others would stand still without it. Right of an ADMIN.
+      summary: Permanently removes a node, whether it is up or down, and stops its process. Rejected if the remaining nodes could not continue without it. Requires the ADMIN role.
       parameters:
         - name: lose-data
           in: query
-          description: "`true`: also if something is on no other node."
+          description: If `true`, removes the node even if it holds the only replica of some data.
           schema: { type: boolean, default: false }
       responses:
         "200":
-          description: The node that was removed.
+          description: The removed node.
           content: { application/json: { schema: { type: object } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -278,7 +278,7 @@ paths:
     put:
       tags: [cluster]
       operationId: drainNode
-      summary: Has the other nodes take over what a node leads; it leads nothing until it starts anew. Answers before they have. Right of an ADMIN.
+      summary: Drains a node by transferring its leaderships to other nodes. It leads no raft group until it restarts. Responds before the transfers complete. Requires the ADMIN role.
       responses:
         "200":
           description: The node.
@@ -291,7 +291,7 @@ paths:
     delete:
       tags: [cluster]
       operationId: undrainNode
-      summary: The node may lead again. Right of an ADMIN.
+      summary: Undrains a node, so that it can lead raft groups again. Requires the ADMIN role.
       responses:
         "200":
           description: The node.
@@ -307,7 +307,7 @@ paths:
     get:
       tags: [cluster]
       operationId: replacement
-      summary: What would happen if another node took the place of one, or how far that is. Right of a VIEWER.
+      summary: Returns the plan for replacing a node, or the progress of its replacement. Requires the VIEWER role.
       responses:
         "200":
           description: The plan.
@@ -322,15 +322,15 @@ paths:
     put:
       tags: [cluster]
       operationId: replaceNode
-      summary: Has another node take the place of one, which keeps its copies until then and is taken out afterwards. Answers before that. Right of an ADMIN.
+      summary: Starts replacing a node. It keeps its replicas until another node has taken over, and is then removed. Responds before the replacement completes. Requires the ADMIN role.
       parameters:
         - name: lose-data
           in: query
-          description: "`true`: also if queues are on this node only."
+          description: If `true`, replaces the node even if it holds the only replica of some queues.
           schema: { type: boolean, default: false }
       responses:
         "200":
-          description: The plan. If it needs a machine, invite one.
+          description: The plan. If `needsMachine` is true, invite a new node.
           content: { application/json: { schema: { $ref: "#/components/schemas/Replacement" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -340,10 +340,10 @@ paths:
     delete:
       tags: [cluster]
       operationId: keepNode
-      summary: The node stays after all, if it is not gone yet. Right of an ADMIN.
+      summary: Cancels the replacement of a node that has not been removed yet. Requires the ADMIN role.
       responses:
         "200":
-          description: The node's number.
+          description: The node number.
           content: { application/json: { schema: { type: object, properties: { node: { type: integer } } } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -354,15 +354,15 @@ paths:
     get:
       tags: [cluster]
       operationId: copies
-      summary: Where copies of queues, topics and transactions lie, and which of them should move. Right of a VIEWER.
+      summary: Returns the placement of the data replicas (queues, topics and transactions) and the proposed moves. Requires the VIEWER role.
       parameters:
         - name: from
           in: query
-          description: Whose copies would move, its name or number; without it and `to` the cluster chooses by free disk and load.
+          description: Name or number of the source node. Without `from` and `to`, the cluster chooses by free disk space and load.
           schema: { type: string }
         - name: to
           in: query
-          description: Who would take them.
+          description: The destination node.
           schema: { type: string }
       responses:
         "200":
@@ -376,7 +376,7 @@ paths:
     post:
       tags: [cluster]
       operationId: moveCopies
-      summary: Has one node take the copies of another, which keeps them until then and stays. Answers before that. Right of an ADMIN.
+      summary: Starts moving data replicas to another node. The source keeps them until the move completes, and stays in the cluster. Responds before the move completes. Requires the ADMIN role.
       requestBody:
         required: true
         content:
@@ -385,11 +385,11 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                from: { type: string, description: Name or number; without it and `to` the cluster chooses. }
+                from: { type: string, description: "Name or number of the source node. Without `from` and `to`, the cluster chooses." }
                 to: { type: string }
       responses:
         "200":
-          description: The plan, whose first move is done.
+          description: The plan. Only its first move is carried out.
           content: { application/json: { schema: { $ref: "#/components/schemas/CopiesPlan" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -403,10 +403,10 @@ paths:
     put:
       tags: [cluster]
       operationId: keepCopies
-      summary: Copies that were to move from the node stay there after all, if the other node has not everything yet. Right of an ADMIN.
+      summary: Cancels a move of replicas from this node, if the destination has not caught up yet. Requires the ADMIN role.
       responses:
         "200":
-          description: The node's number.
+          description: The node number.
           content: { application/json: { schema: { type: object, properties: { node: { type: integer } } } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -417,7 +417,7 @@ paths:
     post:
       tags: [cluster]
       operationId: rebalance
-      summary: Watches what each raft group has to do, and has other nodes lead some of them so that each node has about the same. Right of an ADMIN.
+      summary: Measures the load of each raft group, then transfers leaderships so that the nodes have about equal load. Requires the ADMIN role.
       requestBody:
         required: true
         content:
@@ -426,12 +426,12 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                seconds: { type: integer, minimum: 1, maximum: 60, default: 10, description: How long to watch; the answer takes as long. }
-                byTurns: { type: boolean, description: Each node leads as many raft groups as the next one instead, whatever they have to do. }
-                dryRun: { type: boolean, description: Only says what would happen. }
+                seconds: { type: integer, minimum: 1, maximum: 60, default: 10, description: How long to measure. The response is delayed by this time. }
+                byTurns: { type: boolean, description: "Gives each node the same number of leaderships instead, regardless of load." }
+                dryRun: { type: boolean, description: Reports the effect without changing anything. }
       responses:
         "200":
-          description: What changes. The nodes hand over one group after the other within seconds.
+          description: The leadership transfers. The nodes perform them one group at a time, within seconds.
           content:
             application/json:
               schema:
@@ -445,7 +445,7 @@ paths:
                         group: { type: string }
                         from: { type: string }
                         to: { type: string }
-                        percent: { type: integer, description: What it is of all that is to be done. }
+                        percent: { type: integer, description: The group's share of the total load. }
                   nodes:
                     type: array
                     items:
@@ -466,7 +466,7 @@ paths:
     get:
       tags: [cluster]
       operationId: removal
-      summary: What would happen if a node was taken out of the cluster for good. Right of a VIEWER.
+      summary: Returns the plan for permanently removing a node, without removing it. Requires the VIEWER role.
       responses:
         "200":
           description: The plan.
@@ -477,8 +477,8 @@ paths:
                 properties:
                   node: { type: integer }
                   name: { type: string }
-                  objection: { type: string, description: Why it cannot be; empty if it can. }
-                  losesData: { type: boolean, description: Whether something is on no other node. }
+                  objection: { type: string, description: Why the operation is not possible; empty if it is possible. }
+                  losesData: { type: boolean, description: Whether the node holds the only replica of some data. }
                   steps: { type: array, items: { type: string } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -490,10 +490,10 @@ paths:
     get:
       tags: [cluster]
       operationId: mayStop
-      summary: Whether a node can be stopped at this moment without a standstill. Right of a VIEWER.
+      summary: Checks whether a node can be stopped now without causing an outage. Requires the VIEWER role.
       responses:
         "200":
-          description: The answer, and why.
+          description: The result and its reason.
           content:
             application/json:
               schema:
@@ -509,17 +509,17 @@ paths:
     get:
       tags: [session]
       operationId: whoAmI
-      summary: Who the sender is. Right of a VIEWER.
+      summary: Returns the caller's identity. Requires the VIEWER role.
       responses:
         "200":
-          description: User and role; an empty user where there are none.
+          description: The user and role. The user is empty if no users exist.
           content: { application/json: { schema: { $ref: "#/components/schemas/Session" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
     post:
       tags: [session]
       operationId: signIn
-      summary: Begins a session of 12 h and sets its cookie, which no script can read. For browsers; tools send their credentials with each call.
+      summary: Starts a 12-hour session and sets its HttpOnly cookie. Intended for browsers; tools send credentials with each request.
       security: []
       requestBody:
         required: true
@@ -534,7 +534,7 @@ paths:
                 password: { type: string, format: password }
       responses:
         "200":
-          description: The session has begun.
+          description: The session has started.
           headers:
             Set-Cookie: { schema: { type: string }, description: "`mainstay-<port>`: HttpOnly, SameSite=Strict, and Secure with TLS." }
           content: { application/json: { schema: { $ref: "#/components/schemas/Session" } } }
@@ -545,18 +545,18 @@ paths:
     delete:
       tags: [session]
       operationId: signOut
-      summary: Ends the session of the cookie, if there is one.
+      summary: Ends the session that the cookie identifies, if there is one.
       security: []
       responses:
         "200":
-          description: There is none now.
+          description: The caller has no session now.
           content: { application/json: { schema: { type: object, properties: { session: { const: false } } } } }
         "403": { $ref: "#/components/responses/Forbidden" }
   /api/v1/users:
     get:
       tags: [users]
       operationId: users
-      summary: All users by name, without any secret. Right of an ADMIN.
+      summary: Lists all users, sorted by name and without secrets. Requires the ADMIN role.
       responses:
         "200":
           description: The users.
@@ -575,7 +575,7 @@ paths:
     get:
       tags: [users]
       operationId: user
-      summary: One user. Right of an ADMIN.
+      summary: Returns a user. Requires the ADMIN role.
       responses:
         "200":
           description: The user.
@@ -586,11 +586,12 @@ paths:
     put:
       tags: [users]
       operationId: putUser
-      summary: Makes a user, or changes role, password and namespaces of the one that is there. Right of an ADMIN.
+      summary: Creates a user, or updates the role, password and namespaces of an existing one. Requires the ADMIN role.
       description: |
-        The first user is an ADMIN, and from then on every call needs credentials. A new user without `password` gets a random one,
-        which is in this answer and nowhere else. What is absent stays as it is; a new user without `namespaces` reaches all.
-        An ADMIN cannot be bound, and who becomes one is bound no more. With `If-None-Match: *` nobody who is there is changed.
+        The first user is an ADMIN, and once it exists every request needs credentials. A new user without `password` gets a random one,
+        which is returned in this response only. Omitted fields are unchanged; a new user without `namespaces` can access all namespaces.
+        An ADMIN cannot be bound to namespaces, so promoting a user to ADMIN removes its binding. With `If-None-Match: *`, an existing
+        user is not changed.
       parameters:
         - $ref: "#/components/parameters/OnlyNew"
       requestBody:
@@ -605,10 +606,10 @@ paths:
                 namespaces: { $ref: "#/components/schemas/Namespaces" }
       responses:
         "200":
-          description: Changed, durably.
+          description: The change is durable.
           content: { application/json: { schema: { $ref: "#/components/schemas/Changed" } } }
         "201":
-          description: Made, durably.
+          description: Created. The change is durable.
           content:
             application/json:
               schema:
@@ -618,9 +619,9 @@ paths:
                   name: { type: string }
                   role: { $ref: "#/components/schemas/Role" }
                   namespaces: { $ref: "#/components/schemas/Namespaces" }
-                  first: { type: boolean, description: There were no users before. }
-                  closed: { type: array, items: { $ref: "#/components/schemas/Port" }, description: Ports that ask for credentials from now on because of this user. }
-                  password: { type: string, description: Only if the node chose it. }
+                  first: { type: boolean, description: Whether this is the first user. }
+                  closed: { type: array, items: { $ref: "#/components/schemas/Port" }, description: The ports that require credentials from now on because this user was created. }
+                  password: { type: string, description: Present only if the node generated the password. }
                   revision: { type: integer }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -632,10 +633,10 @@ paths:
     delete:
       tags: [users]
       operationId: removeUser
-      summary: Removes a user with all tokens. The last ADMIN goes last, and where other machines can reach the node not at all. Right of an ADMIN.
+      summary: Deletes a user and its tokens. The last ADMIN can be deleted only after all other users, and not at all if the node is reachable from other machines. Requires the ADMIN role.
       responses:
         "200":
-          description: Gone, durably.
+          description: Removed. The change is durable.
           content: { application/json: { schema: { $ref: "#/components/schemas/Changed" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -649,8 +650,8 @@ paths:
     put:
       tags: [users]
       operationId: changePassword
-      summary: Changes a password. An ADMIN changes any; others their own, with the present one as `current`.
-      description: Ends the sessions of the user; tokens stay. Without `password` the node chooses one, which is in this answer only.
+      summary: Changes a password. An ADMIN can change any password. Other users can change their own, and must send the old one as `current`.
+      description: Ends the user's sessions; tokens stay valid. Without `password`, the node generates one and returns it in this response only.
       requestBody:
         content:
           application/json:
@@ -662,7 +663,7 @@ paths:
                 current: { type: string, format: password }
       responses:
         "200":
-          description: Changed, durably.
+          description: The change is durable.
           content:
             application/json:
               schema:
@@ -670,7 +671,7 @@ paths:
                 required: [name, revision]
                 properties:
                   name: { type: string }
-                  password: { type: string, description: Only if the node chose it. }
+                  password: { type: string, description: Present only if the node generated the password. }
                   revision: { type: integer }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -683,17 +684,17 @@ paths:
       - name: label
         in: path
         required: true
-        description: What the token is for; the same rule as for names of users.
+        description: The purpose of the token. Labels follow the same rules as user names.
         schema: { type: string, maxLength: 64 }
     put:
       tags: [users]
       operationId: putToken
-      summary: Makes a token, in place of an older one with that label. It is in this answer and nowhere else. Right of an ADMIN.
+      summary: Creates a token, replacing any token with the same label. The token is returned in this response only. Requires the ADMIN role.
       parameters:
         - $ref: "#/components/parameters/OnlyNew"
       responses:
         "200":
-          description: Made, durably.
+          description: Created. The change is durable.
           content:
             application/json:
               schema:
@@ -714,10 +715,10 @@ paths:
     delete:
       tags: [users]
       operationId: removeToken
-      summary: Removes a token. Right of an ADMIN.
+      summary: Revokes a token. Requires the ADMIN role.
       responses:
         "200":
-          description: Gone, durably.
+          description: Removed. The change is durable.
           content: { application/json: { schema: { $ref: "#/components/schemas/Changed" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -728,12 +729,12 @@ paths:
     get:
       tags: [registry]
       operationId: namespaces
-      summary: The namespaces that the caller may see. Right of a VIEWER.
+      summary: Lists the namespaces that the caller can access. Requires the VIEWER role.
       description: |
-        For a user who is bound to namespaces these ones; for everybody else `default` and all that hold services.
+        A user who is bound to namespaces gets those. Any other caller gets `default` and every namespace that contains services.
       responses:
         "200":
-          description: The namespaces by name.
+          description: The namespaces, sorted by name.
           content:
             application/json:
               schema:
@@ -749,10 +750,10 @@ paths:
     get:
       tags: [registry]
       operationId: services
-      summary: All services of a namespace. Right of a VIEWER.
+      summary: Lists the services of a namespace. Requires the VIEWER role.
       responses:
         "200":
-          description: The services by name.
+          description: The services, sorted by name.
           content:
             application/json:
               schema:
@@ -769,10 +770,10 @@ paths:
     get:
       tags: [registry]
       operationId: service
-      summary: The instances of a service with their leases. Right of a VIEWER.
+      summary: Lists the instances of a service, with their leases. Requires the VIEWER role.
       responses:
         "200":
-          description: The instances by id.
+          description: The instances, sorted by id.
           content:
             application/json:
               schema:
@@ -789,10 +790,10 @@ paths:
     get:
       tags: [registry]
       operationId: events
-      summary: Changes as server-sent events, until the client leaves. At most 256 streams. Right of a VIEWER.
+      summary: Streams registry changes as server-sent events until the client disconnects. At most 256 streams can be open. Requires the VIEWER role.
       responses:
         "200":
-          description: An event `change` for each, whose data has kind, sequence, atMs and instance.
+          description: One `change` event per change. Its data contains `kind`, `sequence`, `atMs` and `instance`.
           content: { text/event-stream: { schema: { type: string } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -802,7 +803,7 @@ paths:
       - $ref: "#/components/parameters/Namespace"
       - name: service
         in: query
-        description: "Absent: every service."
+        description: "Default: all services."
         schema: { type: string, maxLength: 256 }
       - name: limit
         in: query
@@ -810,18 +811,18 @@ paths:
     get:
       tags: [registry]
       operationId: subscribers
-      summary: Who is told of changes over the streaming protocol, those that are behind for longest first. Right of a VIEWER.
+      summary: Lists the subscribers of the streaming protocol, those with the longest lag first. Requires the VIEWER role.
       responses:
         "200":
-          description: The first of them, and how many there are.
+          description: The first `limit` subscribers, and the totals.
           content:
             application/json:
               schema:
                 type: object
                 required: [subscriptions, behind, items]
                 properties:
-                  subscriptions: { type: integer, description: Also those beyond the limit. }
-                  behind: { type: integer, description: "Those that have not been told what there is, beyond the limit, too." }
+                  subscriptions: { type: integer, description: "Total number of subscriptions, including those beyond `limit`." }
+                  behind: { type: integer, description: "Number of lagging subscriptions, including those beyond `limit`." }
                   items: { type: array, items: { $ref: "#/components/schemas/Subscriber" } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -830,17 +831,17 @@ paths:
     get:
       tags: [registry]
       operationId: protection
-      summary: Whether evictions are held and why. Right of a VIEWER.
+      summary: Returns whether protection (self-preservation) has suspended evictions, and why. Requires the VIEWER role.
       responses:
         "200":
-          description: The switch, the rule over all services, and the services whose own rule holds.
+          description: Whether protection is enabled, the state of the global rule, and the services whose own rule has suspended evictions.
           content: { application/json: { schema: { type: object } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
     put:
       tags: [registry]
       operationId: protect
-      summary: Turns protection on or off. Right of an OPERATOR.
+      summary: Enables or disables protection. Requires the OPERATOR role.
       parameters:
         - name: enabled
           in: query
@@ -848,7 +849,7 @@ paths:
           schema: { type: boolean }
       responses:
         "200":
-          description: Done, durably.
+          description: The change is durable.
           content: { application/json: { schema: { $ref: "#/components/schemas/Changed" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -858,16 +859,16 @@ paths:
     post:
       tags: [registry]
       operationId: release
-      summary: Lets instances go that stopped beating and whose eviction is held. Right of an OPERATOR.
+      summary: Evicts the instances that have stopped sending heartbeats and whose eviction is suspended. Requires the OPERATOR role.
       parameters:
         - $ref: "#/components/parameters/Namespace"
         - name: service
           in: query
-          description: Of this service; absent, of all in the namespace.
+          description: "Limits the release to one service. Default: all services in the namespace."
           schema: { type: string }
       responses:
         "200":
-          description: They are evicted from now on.
+          description: Eviction of these instances has resumed.
           content: { application/json: { schema: { $ref: "#/components/schemas/Changed" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -882,7 +883,7 @@ paths:
     get:
       tags: [registry]
       operationId: instance
-      summary: One instance with its lease. Right of a VIEWER.
+      summary: Returns an instance, with its lease. Requires the VIEWER role.
       responses:
         "200":
           description: The instance.
@@ -893,16 +894,16 @@ paths:
     put:
       tags: [registry]
       operationId: register
-      summary: Registers an instance by hand, or anew. Right of an OPERATOR.
+      summary: Registers or re-registers an instance manually. Requires the OPERATOR role.
       description: |
-        Nobody need beat for it: its lease lasts 24 h, the longest there is, unless the body says less, and the same call again begins it
-        anew. Beats of Eureka's protocol are taken for it, too. The service is registered in upper case.
+        The instance needs no heartbeats: its lease lasts 24 hours, the maximum, unless the body sets a shorter one. Repeating the request
+        renews the lease. Eureka heartbeats for the instance are also accepted. The service name is converted to upper case.
       requestBody:
         required: true
         content: { application/json: { schema: { $ref: "#/components/schemas/Registration" } } }
       responses:
         "200":
-          description: Registered, durably.
+          description: Registered. The change is durable.
           content: { application/json: { schema: { $ref: "#/components/schemas/Changed" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -913,10 +914,10 @@ paths:
     delete:
       tags: [registry]
       operationId: cancel
-      summary: Removes an instance; a client that lives registers again with its next beat. Right of an OPERATOR.
+      summary: Deregisters an instance. A running client registers again after its next heartbeat. Requires the OPERATOR role.
       responses:
         "200":
-          description: Gone, durably.
+          description: Removed. The change is durable.
           content: { application/json: { schema: { $ref: "#/components/schemas/Changed" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -931,7 +932,7 @@ paths:
     put:
       tags: [registry]
       operationId: override
-      summary: Sets an operator's status, which goes before the owner's UP or OUT_OF_SERVICE. Right of an OPERATOR.
+      summary: Sets a status override, which takes precedence over the instance's own UP or OUT_OF_SERVICE. Requires the OPERATOR role.
       parameters:
         - name: value
           in: query
@@ -939,7 +940,7 @@ paths:
           schema: { $ref: "#/components/schemas/Status" }
       responses:
         "200":
-          description: Set, durably.
+          description: The override is set and durable.
           content: { application/json: { schema: { $ref: "#/components/schemas/Changed" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -949,18 +950,18 @@ paths:
     delete:
       tags: [registry]
       operationId: clearOverride
-      summary: Gives the say back to the instance. Right of an OPERATOR.
+      summary: Removes the status override, so that the instance's own status applies again. Requires the OPERATOR role.
       description: |
-        Without `value` an instance that beats is UNKNOWN until it registers again, which its next beat makes it do; one that never beat
-        is UP.
+        Without `value`, an instance that sends heartbeats is UNKNOWN until it re-registers, which its next heartbeat triggers. An
+        instance that has never sent a heartbeat is UP.
       parameters:
         - name: value
           in: query
-          description: What the instance is from now on, until it says something else.
+          description: The status of the instance until it reports another one.
           schema: { $ref: "#/components/schemas/Status" }
       responses:
         "200":
-          description: Cleared, durably.
+          description: The override is removed. The change is durable.
           content: { application/json: { schema: { $ref: "#/components/schemas/Changed" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -975,7 +976,7 @@ paths:
     put:
       tags: [registry]
       operationId: weigh
-      summary: Sets an operator's weight, which stays when the instance registers again. Right of an OPERATOR.
+      summary: Sets a weight override, which is kept when the instance re-registers. Requires the OPERATOR role.
       parameters:
         - name: value
           in: query
@@ -983,7 +984,7 @@ paths:
           schema: { type: integer, minimum: 0, maximum: 10000 }
       responses:
         "200":
-          description: Set, durably.
+          description: The override is set and durable.
           content: { application/json: { schema: { $ref: "#/components/schemas/Changed" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -993,10 +994,10 @@ paths:
     delete:
       tags: [registry]
       operationId: clearWeight
-      summary: Gives the instance the weight back that it registered with. Right of an OPERATOR.
+      summary: Removes the weight override, which restores the weight that the instance registered with. Requires the OPERATOR role.
       responses:
         "200":
-          description: Cleared, durably.
+          description: The override is removed. The change is durable.
           content: { application/json: { schema: { $ref: "#/components/schemas/Changed" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1007,10 +1008,10 @@ paths:
     get:
       tags: [transactions]
       operationId: jobs
-      summary: Calls to services at set times. Right of a VIEWER.
+      summary: Lists the jobs, which are scheduled calls to services. Requires the VIEWER role.
       responses:
         "200":
-          description: "`items`, each with its next and its last time."
+          description: The jobs as `items`, each with the time of its next and its last run.
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1019,11 +1020,11 @@ paths:
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/jobs/{job}:
     parameters:
-      - { name: job, in: path, required: true, description: Its name., schema: { type: string } }
+      - { name: job, in: path, required: true, description: The job name., schema: { type: string } }
     put:
       tags: [transactions]
       operationId: putJob
-      summary: Makes a job, or replaces the one of that name. Right of an OPERATOR.
+      summary: Creates a job, or replaces the job with that name. Requires the OPERATOR role.
       requestBody:
         required: true
         content:
@@ -1032,13 +1033,13 @@ paths:
               type: object
               required: [schedule, target]
               properties:
-                schedule: { type: string, description: "Minute, hour, day, month and day of the week as cron has them, or one time." }
+                schedule: { type: string, description: "A cron expression (minute, hour, day, month, day of week), or a single point in time." }
                 zone: { type: string, default: UTC }
-                target: { type: string, description: What is called until it answers. }
-                payload: { type: string, default: "{}", description: What is sent. }
+                target: { type: string, description: The endpoint to call. The call is retried until it responds. }
+                payload: { type: string, default: "{}", description: The body of the call. }
       responses:
         "200":
-          description: It is set.
+          description: The job is saved.
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1048,10 +1049,10 @@ paths:
     delete:
       tags: [transactions]
       operationId: deleteJob
-      summary: Removes a job; a call that has begun goes on. Right of an OPERATOR.
+      summary: Deletes a job. A call that has already started continues. Requires the OPERATOR role.
       responses:
         "200":
-          description: It is gone.
+          description: The job is deleted.
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1062,10 +1063,10 @@ paths:
     get:
       tags: [transactions]
       operationId: transactionDifferences
-      summary: Where services do not agree with the log, by what they reported last to this node. Right of a VIEWER.
+      summary: Lists the differences between the transaction log and the state that services last reported to this node. Requires the VIEWER role.
       responses:
         "200":
-          description: "`items`, each with service, gid, branch and a sentence."
+          description: The differences as `items`, each with the service, gid, branch and a description.
           content: { application/json: { schema: { type: object } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1074,17 +1075,17 @@ paths:
     get:
       tags: [transactions]
       operationId: listTransactions
-      summary: Transactions, the newest first. Right of a VIEWER.
+      summary: Lists transactions, newest first. Requires the VIEWER role.
       parameters:
         - { name: status, in: query, schema: { type: string, enum: [prepared, submitted, aborting, succeeded, failed] } }
         - { name: mode, in: query, schema: { type: string, enum: [saga, tcc, xa, message, workflow] } }
-        - { name: state, in: query, description: "held_up: a call had no result; parked: only an operator goes on.", schema: { type: string, enum: [open, held_up, parked] } }
-        - { name: search, in: query, description: "Part of a gid, of an address or of the client's own data.", schema: { type: string } }
+        - { name: state, in: query, description: "`held_up`: stalled, because a branch call had no result. `parked`: retries have stopped, and an operator must act.", schema: { type: string, enum: [open, held_up, parked] } }
+        - { name: search, in: query, description: "A substring of the gid, of an address, or of the client's custom data.", schema: { type: string } }
         - { name: limit, in: query, schema: { type: integer, minimum: 1, maximum: 1000, default: 100 } }
-        - { name: after, in: query, description: "`next` of the answer before.", schema: { type: string } }
+        - { name: after, in: query, description: The `next` value of the previous response., schema: { type: string } }
       responses:
         "200":
-          description: A page of them; `next` if there may be more.
+          description: One page of transactions. `next` is present if there may be more.
           content:
             application/json:
               schema:
@@ -1101,11 +1102,11 @@ paths:
     get:
       tags: [transactions]
       operationId: showTransaction
-      summary: One transaction with the calls of its branches. Right of a VIEWER.
+      summary: Returns a transaction, with its branch calls. Requires the VIEWER role.
       parameters: [{ $ref: "#/components/parameters/Gid" }]
       responses:
         "200":
-          description: As it is now.
+          description: The current state of the transaction.
           content: { application/json: { schema: { $ref: "#/components/schemas/Transaction" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1115,7 +1116,7 @@ paths:
     post:
       tags: [transactions]
       operationId: retryTransaction
-      summary: Calls at once what waits for another try. Right of an OPERATOR.
+      summary: Immediately retries the calls that are waiting for a retry. Requires the OPERATOR role.
       parameters: [{ $ref: "#/components/parameters/Gid" }]
       requestBody:
         required: false
@@ -1125,10 +1126,10 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                reason: { type: string, maxLength: 500, description: For those who look later. }
+                reason: { type: string, maxLength: 500, description: Recorded for auditing. }
       responses:
         "200":
-          description: The transaction as it is then.
+          description: The transaction after the operation.
           content: { application/json: { schema: { $ref: "#/components/schemas/Transaction" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1140,7 +1141,7 @@ paths:
     post:
       tags: [transactions]
       operationId: compensateTransaction
-      summary: Undoes what is not decided, or a saga that is under way. Right of an OPERATOR.
+      summary: Rolls back an undecided transaction, or compensates a running saga. Requires the OPERATOR role.
       parameters: [{ $ref: "#/components/parameters/Gid" }]
       requestBody:
         required: true
@@ -1151,10 +1152,10 @@ paths:
               additionalProperties: false
               required: [reason]
               properties:
-                reason: { type: string, maxLength: 500, description: For those who look later. }
+                reason: { type: string, maxLength: 500, description: Recorded for auditing. }
       responses:
         "200":
-          description: The transaction as it is then.
+          description: The transaction after the operation.
           content: { application/json: { schema: { $ref: "#/components/schemas/Transaction" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1166,7 +1167,7 @@ paths:
     post:
       tags: [transactions]
       operationId: skipBranch
-      summary: Takes the call that a branch does not answer for done. Right of an OPERATOR.
+      summary: Skips the pending call of an unresponsive branch, treating it as successful. Requires the OPERATOR role.
       parameters: [{ $ref: "#/components/parameters/Gid" }]
       requestBody:
         required: true
@@ -1177,11 +1178,11 @@ paths:
               additionalProperties: false
               required: [branch, reason]
               properties:
-                reason: { type: string, maxLength: 500, description: For those who look later. }
-                branch: { type: string, description: Its id. }
+                reason: { type: string, maxLength: 500, description: Recorded for auditing. }
+                branch: { type: string, description: The cluster id. }
       responses:
         "200":
-          description: The transaction as it is then.
+          description: The transaction after the operation.
           content: { application/json: { schema: { $ref: "#/components/schemas/Transaction" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1193,7 +1194,7 @@ paths:
     post:
       tags: [transactions]
       operationId: stopTransaction
-      summary: Ends it as failed, whatever its branches are. Right of an OPERATOR.
+      summary: Ends a transaction as failed, regardless of the state of its branches. Requires the OPERATOR role.
       parameters: [{ $ref: "#/components/parameters/Gid" }]
       requestBody:
         required: true
@@ -1204,10 +1205,10 @@ paths:
               additionalProperties: false
               required: [reason]
               properties:
-                reason: { type: string, maxLength: 500, description: For those who look later. }
+                reason: { type: string, maxLength: 500, description: Recorded for auditing. }
       responses:
         "200":
-          description: The transaction as it is then.
+          description: The transaction after the operation.
           content: { application/json: { schema: { $ref: "#/components/schemas/Transaction" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1219,10 +1220,10 @@ paths:
     get:
       tags: [messaging]
       operationId: vhosts
-      summary: The virtual hosts. Right of a VIEWER.
+      summary: Lists the virtual hosts. Requires the VIEWER role.
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/Items" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1235,12 +1236,12 @@ paths:
     put:
       tags: [messaging]
       operationId: putVhost
-      summary: Makes a virtual host, or changes its description and the type of its new queues. Right of an OPERATOR.
+      summary: Creates a virtual host, or updates its description and default queue type. Requires the OPERATOR role.
       requestBody:
         content: { application/json: { schema: { $ref: "#/components/schemas/Vhost" } } }
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/ChangedTopology" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1250,10 +1251,10 @@ paths:
     delete:
       tags: [messaging]
       operationId: deleteVhost
-      summary: Deletes a virtual host with everything in it. Right of an OPERATOR.
+      summary: Deletes a virtual host and everything in it. Requires the OPERATOR role.
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/ChangedTopology" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1264,10 +1265,10 @@ paths:
     get:
       tags: [messaging]
       operationId: topics
-      summary: The topics with what they hold. Right of a VIEWER.
+      summary: Lists the topics, with their sizes. Requires the VIEWER role.
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1276,14 +1277,14 @@ paths:
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/messaging/topics/{topic}:
     parameters:
-      - { name: topic, in: path, required: true, description: Name of the topic., schema: { type: string } }
+      - { name: topic, in: path, required: true, description: The topic name., schema: { type: string } }
     get:
       tags: [messaging]
       operationId: topic
-      summary: The partitions of a topic, and its settings. Right of a VIEWER.
+      summary: Returns the partitions and settings of a topic. Requires the VIEWER role.
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1293,7 +1294,7 @@ paths:
     put:
       tags: [messaging]
       operationId: putTopic
-      summary: Makes a topic, or gives one that is there more partitions and the settings that are named. Right of an OPERATOR.
+      summary: Creates a topic, or adds partitions to an existing topic and updates the given settings. Requires the OPERATOR role.
       requestBody:
         content:
           application/json:
@@ -1304,7 +1305,7 @@ paths:
                 settings: { type: object, additionalProperties: { type: string } }
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1314,10 +1315,10 @@ paths:
     delete:
       tags: [messaging]
       operationId: deleteTopic
-      summary: Deletes a topic with all its records. Right of an OPERATOR.
+      summary: Deletes a topic and all its records. Requires the OPERATOR role.
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1326,35 +1327,35 @@ paths:
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/messaging/topics/{topic}/partitions/{partition}/records:
     parameters:
-      - { name: topic, in: path, required: true, description: Name of the topic., schema: { type: string } }
-      - { name: partition, in: path, required: true, description: Its number., schema: { type: integer } }
+      - { name: topic, in: path, required: true, description: The topic name., schema: { type: string } }
+      - { name: partition, in: path, required: true, description: The partition number., schema: { type: integer } }
     get:
       tags: [messaging]
       operationId: records
-      summary: Looks at records; nobody's place moves. Right of an OPERATOR.
+      summary: Reads records without changing the offset of any consumer. Requires the OPERATOR role.
       parameters:
         - { name: from, in: query, description: "`earliest`, `latest`, an offset or a time.", schema: { type: string, default: latest } }
-        - { name: key, in: query, description: Only records with this key., schema: { type: string } }
-        - { name: count, in: query, description: Records at most., schema: { type: integer, minimum: 1, maximum: 100, default: 20 } }
-        - { name: bodyBytes, in: query, description: Bytes that are shown of each at most., schema: { type: integer, minimum: 1, maximum: 65536, default: 1024 } }
+        - { name: key, in: query, description: Returns only records with this key., schema: { type: string } }
+        - { name: count, in: query, description: Maximum number of records., schema: { type: integer, minimum: 1, maximum: 100, default: 20 } }
+        - { name: bodyBytes, in: query, description: Maximum number of bytes returned per record., schema: { type: integer, minimum: 1, maximum: 65536, default: 1024 } }
       responses:
         "200":
-          description: "`items`, and with `next` the offset from which on nobody looked."
+          description: The records as `items`. `next` is the first offset that was not scanned.
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
-        "409": { description: The offset is not there, or the records cannot be read. }
+        "409": { description: "The offset does not exist, or the records cannot be read." }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/messaging/groups:
     get:
       tags: [messaging]
       operationId: groups
-      summary: The consumer groups of topics. Right of a VIEWER.
+      summary: Lists the consumer groups. Requires the VIEWER role.
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1363,14 +1364,14 @@ paths:
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/messaging/groups/{group}:
     parameters:
-      - { name: group, in: path, required: true, description: Name of the consumer group., schema: { type: string } }
+      - { name: group, in: path, required: true, description: The consumer group name., schema: { type: string } }
     get:
       tags: [messaging]
       operationId: group
-      summary: The members of a consumer group, how far it has read, and how many records wait for it. Right of a VIEWER.
+      summary: Returns the members, committed offsets and lag of a consumer group. Requires the VIEWER role.
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1379,12 +1380,12 @@ paths:
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/messaging/groups/{group}/topics/{topic}:
     parameters:
-      - { name: group, in: path, required: true, description: Name of the consumer group., schema: { type: string } }
-      - { name: topic, in: path, required: true, description: Name of a topic., schema: { type: string } }
+      - { name: group, in: path, required: true, description: The consumer group name., schema: { type: string } }
+      - { name: topic, in: path, required: true, description: The topic name., schema: { type: string } }
     put:
       tags: [messaging]
       operationId: resetGroup
-      summary: Lets a consumer group go on elsewhere in a topic, while nobody reads for it. Right of an OPERATOR.
+      summary: Resets a consumer group's offsets for a topic. The group must have no active consumers. Requires the OPERATOR role.
       requestBody:
         required: true
         content:
@@ -1393,17 +1394,17 @@ paths:
               type: object
               required: [to]
               properties:
-                to: { type: string, description: "`earliest`, `latest`, an offset, or a time: the first record of then or later." }
-                dryRun: { type: boolean, default: false, description: Only tells what would happen. }
+                to: { type: string, description: "`earliest`, `latest`, an offset, or a time. A time selects the first record at or after it." }
+                dryRun: { type: boolean, default: false, description: Reports the effect without changing anything. }
       responses:
         "200":
-          description: "`partitions`, each with the offset before and after."
+          description: The `partitions`, each with its old and new offset.
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
-        "409": { description: Somebody reads for the group. }
+        "409": { description: The group has active consumers. }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/messaging/exchanges:
     parameters:
@@ -1411,7 +1412,7 @@ paths:
     get:
       tags: [messaging]
       operationId: exchanges
-      summary: The exchanges of a virtual host. Right of a VIEWER.
+      summary: Lists the exchanges of a virtual host. Requires the VIEWER role.
       parameters:
         - $ref: "#/components/parameters/Page"
         - $ref: "#/components/parameters/PageSize"
@@ -1420,7 +1421,7 @@ paths:
         - $ref: "#/components/parameters/Reverse"
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/Page" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1434,10 +1435,10 @@ paths:
     get:
       tags: [messaging]
       operationId: exchange
-      summary: One exchange. The default exchange has no name and is in the list only. Right of a VIEWER.
+      summary: Returns an exchange. The default exchange has no name, so it appears only in the list. Requires the VIEWER role.
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/Exchange" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1447,12 +1448,12 @@ paths:
     put:
       tags: [messaging]
       operationId: putExchange
-      summary: Declares an exchange. Right of an OPERATOR.
+      summary: Declares an exchange. Requires the OPERATOR role.
       requestBody:
         content: { application/json: { schema: { $ref: "#/components/schemas/Exchange" } } }
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/ChangedTopology" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1462,10 +1463,10 @@ paths:
     delete:
       tags: [messaging]
       operationId: deleteExchange
-      summary: Deletes an exchange; with ifUnused=true only if nothing is bound to it. Right of an OPERATOR.
+      summary: Deletes an exchange. With `ifUnused=true`, deletes it only if nothing is bound to it. Requires the OPERATOR role.
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/ChangedTopology" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1478,19 +1479,19 @@ paths:
     get:
       tags: [messaging]
       operationId: bindings
-      summary: The bindings of a virtual host. Right of a VIEWER.
+      summary: Lists the bindings of a virtual host. Requires the VIEWER role.
       parameters:
         - $ref: "#/components/parameters/Page"
         - $ref: "#/components/parameters/PageSize"
         - $ref: "#/components/parameters/NamePart"
         - $ref: "#/components/parameters/Sort"
         - $ref: "#/components/parameters/Reverse"
-        - { name: source, in: query, description: Those that leave this exchange., schema: { type: string } }
-        - { name: destination, in: query, description: "Those that lead to this queue, or exchange.", schema: { type: string } }
-        - { name: toExchange, in: query, description: Whether destination is an exchange., schema: { type: boolean, default: false } }
+        - { name: source, in: query, description: Returns only bindings from this exchange., schema: { type: string } }
+        - { name: destination, in: query, description: Returns only bindings to this queue or exchange., schema: { type: string } }
+        - { name: toExchange, in: query, description: Whether `destination` is an exchange., schema: { type: boolean, default: false } }
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/Page" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1500,12 +1501,12 @@ paths:
     post:
       tags: [messaging]
       operationId: bind
-      summary: Binds a queue or an exchange to an exchange. Right of an OPERATOR.
+      summary: Binds a queue or an exchange to an exchange. Requires the OPERATOR role.
       requestBody:
         content: { application/json: { schema: { $ref: "#/components/schemas/Binding" } } }
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/ChangedTopology" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1518,12 +1519,12 @@ paths:
     post:
       tags: [messaging]
       operationId: unbind
-      summary: Removes a binding. Right of an OPERATOR.
+      summary: Removes a binding. Requires the OPERATOR role.
       requestBody:
         content: { application/json: { schema: { $ref: "#/components/schemas/Binding" } } }
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/ChangedTopology" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1536,10 +1537,10 @@ paths:
     get:
       tags: [messaging]
       operationId: policies
-      summary: The policies of a virtual host, those of operators too. Right of a VIEWER.
+      summary: Lists the policies of a virtual host, including operator policies. Requires the VIEWER role.
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/Items" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1553,12 +1554,12 @@ paths:
     put:
       tags: [messaging]
       operationId: putPolicy
-      summary: Makes or changes a policy. Right of an OPERATOR.
+      summary: Creates or updates a policy. Requires the OPERATOR role.
       requestBody:
         content: { application/json: { schema: { $ref: "#/components/schemas/Policy" } } }
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/ChangedTopology" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1568,10 +1569,10 @@ paths:
     delete:
       tags: [messaging]
       operationId: deletePolicy
-      summary: Deletes a policy; with operator=true an operator policy. Right of an OPERATOR.
+      summary: Deletes a policy, or an operator policy if `operator=true`. Requires the OPERATOR role.
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/ChangedTopology" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1582,10 +1583,10 @@ paths:
     get:
       tags: [messaging]
       operationId: permissions
-      summary: The permissions of all users. Right of an ADMIN.
+      summary: Lists the permissions of all users. Requires the ADMIN role.
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/Items" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1599,12 +1600,12 @@ paths:
     put:
       tags: [messaging]
       operationId: putPermission
-      summary: Sets the permissions of a user in a virtual host. Right of an ADMIN.
+      summary: Sets the permissions of a user in a virtual host. Requires the ADMIN role.
       requestBody:
         content: { application/json: { schema: { $ref: "#/components/schemas/Permission" } } }
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/ChangedTopology" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1614,10 +1615,10 @@ paths:
     delete:
       tags: [messaging]
       operationId: deletePermission
-      summary: Takes the permissions of a user in a virtual host. Right of an ADMIN.
+      summary: Revokes the permissions of a user in a virtual host. Requires the ADMIN role.
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/ChangedTopology" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1628,10 +1629,10 @@ paths:
     get:
       tags: [messaging]
       operationId: vhostLimits
-      summary: "The limits of all virtual hosts: vhost, limit, most. Right of a VIEWER."
+      summary: Lists the limits of all virtual hosts. Each has `vhost`, `limit` and its maximum, `most`. Requires the VIEWER role.
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/Items" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1645,12 +1646,12 @@ paths:
     put:
       tags: [messaging]
       operationId: putVhostLimit
-      summary: Limits a virtual host; what is there beyond it stays. Right of an ADMIN.
+      summary: Sets a virtual host limit. Existing connections or queues above the limit are kept. Requires the ADMIN role.
       requestBody:
         content: { application/json: { schema: { $ref: "#/components/schemas/Limit" } } }
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/ChangedTopology" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1660,10 +1661,10 @@ paths:
     delete:
       tags: [messaging]
       operationId: deleteVhostLimit
-      summary: Takes a limit of a virtual host away. Right of an ADMIN.
+      summary: Removes a virtual host limit. Requires the ADMIN role.
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/ChangedTopology" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1674,10 +1675,10 @@ paths:
     get:
       tags: [messaging]
       operationId: userLimits
-      summary: "The limits of all users: user, limit, most. Right of an ADMIN."
+      summary: Lists the limits of all users. Each has `user`, `limit` and its maximum, `most`. Requires the ADMIN role.
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/Items" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1691,12 +1692,12 @@ paths:
     put:
       tags: [messaging]
       operationId: putUserLimit
-      summary: Limits a user; what is there beyond it stays. Right of an ADMIN.
+      summary: Sets a user limit. Existing connections or channels above the limit are kept. Requires the ADMIN role.
       requestBody:
         content: { application/json: { schema: { $ref: "#/components/schemas/Limit" } } }
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/ChangedTopology" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1706,10 +1707,10 @@ paths:
     delete:
       tags: [messaging]
       operationId: deleteUserLimit
-      summary: Takes a limit of a user away. Right of an ADMIN.
+      summary: Removes a user limit. Requires the ADMIN role.
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/ChangedTopology" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1722,7 +1723,7 @@ paths:
     get:
       tags: [messaging]
       operationId: queues
-      summary: The queues of a virtual host with their figures. Right of a VIEWER.
+      summary: Lists the queues of a virtual host, with their statistics. Requires the VIEWER role.
       parameters:
         - $ref: "#/components/parameters/Page"
         - $ref: "#/components/parameters/PageSize"
@@ -1731,7 +1732,7 @@ paths:
         - $ref: "#/components/parameters/Reverse"
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/Page" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1745,10 +1746,10 @@ paths:
     get:
       tags: [messaging]
       operationId: queue
-      summary: One queue with its figures. Right of a VIEWER.
+      summary: Returns a queue, with its statistics. Requires the VIEWER role.
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/Queue" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1758,12 +1759,12 @@ paths:
     put:
       tags: [messaging]
       operationId: putQueue
-      summary: Declares a queue. Right of an OPERATOR.
+      summary: Declares a queue. Requires the OPERATOR role.
       requestBody:
         content: { application/json: { schema: { $ref: "#/components/schemas/NewQueue" } } }
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/ChangedTopology" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1773,10 +1774,10 @@ paths:
     delete:
       tags: [messaging]
       operationId: deleteQueue
-      summary: Deletes a queue; with ifUnused=true and ifEmpty=true only then. Right of an OPERATOR.
+      summary: Deletes a queue. With `ifUnused=true` it must be unused, and with `ifEmpty=true` it must be empty. Requires the OPERATOR role.
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/Count" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1790,10 +1791,10 @@ paths:
     post:
       tags: [messaging]
       operationId: purgeQueue
-      summary: Drops what is ready in a queue. Right of an OPERATOR.
+      summary: Purges the ready messages of a queue. Requires the OPERATOR role.
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/Count" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1807,19 +1808,19 @@ paths:
     get:
       tags: [messaging]
       operationId: peek
-      summary: "Shows the next messages without taking them: nothing is marked, counted or held back. Right of an OPERATOR."
+      summary: Returns the next messages without consuming them. No message is marked as redelivered, counted as delivered or withheld from consumers. Requires the OPERATOR role.
       parameters:
-        - { name: count, in: query, description: "At most so many; fewer if their bodies exceed 16 MiB.", schema: { type: integer, minimum: 1, maximum: 100, default: 1 } }
+        - { name: count, in: query, description: Maximum number of messages. Fewer are returned if their bodies exceed 16 MiB., schema: { type: integer, minimum: 1, maximum: 100, default: 1 } }
         - name: find
           in: query
           description: |
-            Text that a message has in payload, routing key, exchange, headers or other properties, whatever the case of A to Z. Of the next
-            5,000 messages, or 16 MiB of them; `looked` says how many that were.
+            A substring of the payload, routing key, exchange, headers or other properties. The case of ASCII letters is ignored. The search
+            covers the next 5,000 messages or 16 MiB; `looked` in the response is the number of messages scanned.
           schema: { type: string }
-        - { name: bodyBytes, in: query, description: Bytes of each body that are shown., schema: { type: integer, minimum: 1, maximum: 1048576, default: 1048576 } }
+        - { name: bodyBytes, in: query, description: Maximum number of bytes returned per body., schema: { type: integer, minimum: 1, maximum: 1048576, default: 1048576 } }
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/Messages" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1829,12 +1830,12 @@ paths:
     delete:
       tags: [messaging]
       operationId: take
-      summary: Takes messages out of a queue. Right of an OPERATOR.
+      summary: Removes messages from a queue and returns them. Requires the OPERATOR role.
       parameters:
         - $ref: "#/components/parameters/Count"
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/Messages" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1848,12 +1849,12 @@ paths:
     post:
       tags: [messaging]
       operationId: moveMessages
-      summary: "Moves messages to another queue of the virtual host, in their order and as they are; what the target does not confirm stays. A crash in between leaves a message in both. Right of an OPERATOR."
+      summary: Moves messages, in order and unchanged, to another queue of the virtual host. A message that the target does not confirm stays in the source. A crash during the move can leave a message in both queues. Requires the OPERATOR role.
       requestBody:
         content: { application/json: { schema: { $ref: "#/components/schemas/Move" } } }
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/Moved" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1866,12 +1867,12 @@ paths:
     post:
       tags: [messaging]
       operationId: publish
-      summary: Publishes a message; answered when it is durable in every queue that it went to. Right of an OPERATOR.
+      summary: Publishes a message. Responds when it is durable in every queue that it was routed to. Requires the OPERATOR role.
       requestBody:
         content: { application/json: { schema: { $ref: "#/components/schemas/Message" } } }
       responses:
         "200":
-          description: It is; queues is 0 if no queue wanted it.
+          description: The message is durable. `queues` is 0 if it was unroutable.
           content: { application/json: { schema: { $ref: "#/components/schemas/Published" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1884,8 +1885,8 @@ paths:
     post:
       tags: [messaging]
       operationId: publishBatch
-      summary: Publishes up to 1,000 messages in their order; answered when each is durable in every queue that it went to. Right of an OPERATOR.
-      description: A message that cannot be taken as it is refuses the call, and nothing is published.
+      summary: Publishes up to 1,000 messages in order. Responds when each is durable in every queue that it was routed to. Requires the OPERATOR role.
+      description: If any message is invalid, the request is rejected and nothing is published.
       requestBody:
         content:
           application/json:
@@ -1895,16 +1896,16 @@ paths:
                 messages: { type: array, maxItems: 1000, items: { $ref: "#/components/schemas/Message" } }
       responses:
         "200":
-          description: What became of them.
+          description: The number of messages with each outcome.
           content:
             application/json:
               schema:
                 type: object
                 properties:
                   published: { type: integer }
-                  unrouted: { type: integer, description: No queue wanted them. }
-                  refused: { type: integer, description: A queue was full and refused. }
-                  unknown: { type: integer, description: "They may have been kept: sending them again may publish them twice." }
+                  unrouted: { type: integer, description: Messages that were routed to no queue. }
+                  refused: { type: integer, description: Messages that a full queue rejected. }
+                  unknown: { type: integer, description: Messages that may have been stored. Sending them again can create duplicates. }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1914,9 +1915,9 @@ paths:
     get:
       tags: [messaging]
       operationId: connections
-      summary: The clients that are connected to any node. Right of a VIEWER.
+      summary: Lists the client connections of all nodes. Requires the VIEWER role.
       parameters:
-        - { name: vhost, in: query, description: "Of this virtual host; absent: of all.", schema: { type: string } }
+        - { name: vhost, in: query, description: "Filters by virtual host. Default: all virtual hosts.", schema: { type: string } }
         - $ref: "#/components/parameters/Page"
         - $ref: "#/components/parameters/PageSize"
         - $ref: "#/components/parameters/NamePart"
@@ -1924,7 +1925,7 @@ paths:
         - $ref: "#/components/parameters/Reverse"
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/Page" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1937,10 +1938,10 @@ paths:
     get:
       tags: [messaging]
       operationId: connection
-      summary: One connection with its channels and their consumers. Right of a VIEWER.
+      summary: Returns a connection, with its channels and their consumers. Requires the VIEWER role.
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/Connection" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1950,12 +1951,12 @@ paths:
     delete:
       tags: [messaging]
       operationId: closeConnection
-      summary: Closes a connection with AMQP's code 320. Right of an OPERATOR.
+      summary: Closes a connection with AMQP reply code 320. Requires the OPERATOR role.
       parameters:
         - $ref: "#/components/parameters/Reason"
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/ChangedTopology" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1969,12 +1970,12 @@ paths:
     delete:
       tags: [messaging]
       operationId: closeChannel
-      summary: Closes a channel with AMQP's code 406; its connection stays. Right of an OPERATOR.
+      summary: Closes a channel with AMQP reply code 406. Its connection stays open. Requires the OPERATOR role.
       parameters:
         - $ref: "#/components/parameters/Reason"
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/ChangedTopology" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -1985,9 +1986,9 @@ paths:
     get:
       tags: [messaging]
       operationId: channels
-      summary: The channels of all connections. Right of a VIEWER.
+      summary: Lists the channels of all connections. Requires the VIEWER role.
       parameters:
-        - { name: vhost, in: query, description: "Of this virtual host; absent: of all.", schema: { type: string } }
+        - { name: vhost, in: query, description: "Filters by virtual host. Default: all virtual hosts.", schema: { type: string } }
         - $ref: "#/components/parameters/Page"
         - $ref: "#/components/parameters/PageSize"
         - $ref: "#/components/parameters/NamePart"
@@ -1995,7 +1996,7 @@ paths:
         - $ref: "#/components/parameters/Reverse"
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/Page" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -2006,10 +2007,10 @@ paths:
     get:
       tags: [messaging]
       operationId: consumers
-      summary: The consumers of all channels. Right of a VIEWER.
+      summary: Lists the consumers of all channels. Requires the VIEWER role.
       parameters:
-        - { name: vhost, in: query, description: "Of this virtual host; absent: of all.", schema: { type: string } }
-        - { name: queue, in: query, description: Of this queue., schema: { type: string } }
+        - { name: vhost, in: query, description: "Filters by virtual host. Default: all virtual hosts.", schema: { type: string } }
+        - { name: queue, in: query, description: Filters by queue., schema: { type: string } }
         - $ref: "#/components/parameters/Page"
         - $ref: "#/components/parameters/PageSize"
         - $ref: "#/components/parameters/NamePart"
@@ -2017,7 +2018,7 @@ paths:
         - $ref: "#/components/parameters/Reverse"
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/Page" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -2028,10 +2029,10 @@ paths:
     get:
       tags: [messaging]
       operationId: exportDefinitions
-      summary: Users and topology in RabbitMQ's form, with hashes of passwords. Right of an ADMIN.
+      summary: Exports users, password hashes and topology in RabbitMQ's definitions format. Requires the ADMIN role.
       responses:
         "200":
-          description: A file that RabbitMQ reads, too.
+          description: A definitions file that RabbitMQ can also import.
           content: { application/json: { schema: { type: object } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2039,22 +2040,22 @@ paths:
     post:
       tags: [messaging]
       operationId: importDefinitions
-      summary: Takes in what RabbitMQ 3.8 to 4.x or this node exported. Right of an ADMIN.
+      summary: Imports definitions that were exported by RabbitMQ 3.8 to 4.x or by this node. Requires the ADMIN role.
       requestBody:
         content: { application/json: { schema: { type: object } } }
       responses:
         "200":
-          description: What became of it.
+          description: The result of the import.
           content:
             application/json:
               schema:
                 type: object
                 required: [items, leftOut, refused]
                 properties:
-                  items: { type: integer, description: How many there were. }
-                  leftOut: { type: array, items: { type: string }, description: What has no counterpart here. }
-                  refused: { type: array, items: { type: string }, description: What was refused; the others are in. }
-                  closed: { type: array, items: { type: string }, description: "Absent, or where credentials are asked for from now on, since the file brought the first users." }
+                  items: { type: integer, description: Number of items in the file. }
+                  leftOut: { type: array, items: { type: string }, description: Items that were skipped because Mainstay has no equivalent. }
+                  refused: { type: array, items: { type: string }, description: Items that were rejected. All others were imported. }
+                  closed: { type: array, items: { type: string }, description: The ports that require credentials from now on. Present only if the file created the first users. }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2063,16 +2064,16 @@ paths:
     get:
       tags: [gateway]
       operationId: routes
-      summary: "The gateway's routes in the order in which they are asked, with what they did on this node since it started, each and together; times counts requests by how long they took: up to 0.25 ms, 0.5 ms, 1 ms and so on. Right of a VIEWER."
+      summary: Lists the gateway routes in matching order, with per-route and total statistics of this node since its start. `times` is a latency histogram with buckets up to 0.25 ms, 0.5 ms, 1 ms and so on. Requires the VIEWER role.
       parameters:
         - $ref: "#/components/parameters/Page"
         - $ref: "#/components/parameters/PageSize"
-        - { name: name, in: query, description: Text that id, target or predicates contain., schema: { type: string } }
+        - { name: name, in: query, description: "A substring of the id, target or predicates.", schema: { type: string } }
         - $ref: "#/components/parameters/Sort"
         - $ref: "#/components/parameters/Reverse"
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/Items" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2083,10 +2084,10 @@ paths:
     get:
       tags: [gateway]
       operationId: route
-      summary: One route with its time-outs. Right of a VIEWER.
+      summary: Returns a route, with its timeouts. Requires the VIEWER role.
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { type: object } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2095,12 +2096,12 @@ paths:
     put:
       tags: [gateway]
       operationId: putRoute
-      summary: Makes a route or takes the place of the one with its id. Right of an OPERATOR.
+      summary: Creates a route, or replaces the route with that id. Requires the OPERATOR role.
       requestBody:
         content: { application/json: { schema: { $ref: "#/components/schemas/Route" } } }
       responses:
         "200":
-          description: Requests go by it.
+          description: The route is in effect.
           content: { application/json: { schema: { $ref: "#/components/schemas/ChangedRoutes" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -2110,10 +2111,10 @@ paths:
     delete:
       tags: [gateway]
       operationId: deleteRoute
-      summary: Deletes a route; requests under way end as they began. Right of an OPERATOR.
+      summary: Deletes a route. Requests in flight complete on the old route. Requires the OPERATOR role.
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/ChangedRoutes" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -2124,18 +2125,18 @@ paths:
     post:
       tags: [gateway]
       operationId: importRoutes
-      summary: Makes the routes of a file the gateway's. What cannot be used is named with its line, and then nothing changes. Right of an OPERATOR.
+      summary: Replaces the gateway routes with those of a file. If the file has errors, they are reported with line numbers and nothing changes. Requires the OPERATOR role.
       parameters:
-        - { name: file, in: query, description: "Its name, for messages; .properties at its end says that it is no YAML.", schema: { type: string, default: routes.yaml } }
-        - { name: add, in: query, description: Routes that the file does not have stay., schema: { type: boolean, default: false } }
-        - { name: dryRun, in: query, description: Changes nothing and says what is wrong., schema: { type: boolean, default: false } }
-        - { name: set, in: query, description: "NAME=value for ${NAME} in the file; can be given more than once. spring.profiles.active=NAME selects profiles.", schema: { type: array, items: { type: string } } }
+        - { name: file, in: query, description: "The file name, for error messages. A name that ends in `.properties` selects that format instead of YAML.", schema: { type: string, default: routes.yaml } }
+        - { name: add, in: query, description: Keeps existing routes that are not in the file., schema: { type: boolean, default: false } }
+        - { name: dryRun, in: query, description: Validates the file without changing anything., schema: { type: boolean, default: false } }
+        - { name: set, in: query, description: "NAME=value for the placeholder ${NAME} in the file. Repeatable. spring.profiles.active=NAME selects profiles.", schema: { type: array, items: { type: string } } }
       requestBody:
-        description: application.yml or application.properties of a Spring Cloud Gateway, as it is.
+        description: The unmodified application.yml or application.properties of a Spring Cloud Gateway.
         content: { application/octet-stream: {} }
       responses:
         "200":
-          description: Requests go by them.
+          description: The routes are in effect.
           content: { application/json: { schema: { $ref: "#/components/schemas/ChangedRoutes" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -2146,7 +2147,7 @@ paths:
     post:
       tags: [gateway]
       operationId: explainRequest
-      summary: Which route a request would take, what each filter would change, and where it would go. Nothing is sent. Right of a VIEWER.
+      summary: Explains which route a request would match, what each filter would change, and where it would be forwarded. No request is sent. Requires the VIEWER role.
       requestBody:
         content:
           application/json:
@@ -2160,7 +2161,7 @@ paths:
                 client: { type: string, default: 127.0.0.1 }
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -2172,10 +2173,10 @@ paths:
     get:
       tags: [gateway]
       operationId: callPolicy
-      summary: "How a service is called, by the first route that leads to it: retries, places, circuit breaker. The Java client calls by it. Right of a VIEWER."
+      summary: Returns the call policy of a service (retries, concurrency limit, circuit breaker), taken from the first route to it. The Java client applies this policy. Requires the VIEWER role.
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { type: object } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2185,10 +2186,10 @@ paths:
     get:
       tags: [gateway]
       operationId: routeVersions
-      summary: The last changes of the routes, the present state first. Right of a VIEWER.
+      summary: Lists recent versions of the routes, the current one first. Requires the VIEWER role.
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/Items" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2197,12 +2198,12 @@ paths:
     post:
       tags: [gateway]
       operationId: restoreRoutes
-      summary: Makes the routes what they were at that revision. Right of an OPERATOR.
+      summary: Restores the routes of an earlier revision. Requires the OPERATOR role.
       parameters:
         - { name: revision, in: path, required: true, schema: { type: integer } }
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { $ref: "#/components/schemas/ChangedRoutes" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -2211,11 +2212,11 @@ paths:
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/coordination/znodes/export:
     parameters:
-      - { name: tree, in: query, description: "Number of the tree.", schema: { type: integer, minimum: 1, maximum: 8, default: 1 } }
+      - { name: tree, in: query, description: The tree number., schema: { type: integer, minimum: 1, maximum: 8, default: 1 } }
     post:
       tags: [coordination]
       operationId: exportZnodes
-      summary: One page of a subtree with data, ACLs and full stats, parents first. Right of a VIEWER.
+      summary: Exports one page of a subtree with data, ACLs and full stats, parents first. Requires the VIEWER role.
       requestBody:
         content:
           application/json:
@@ -2226,7 +2227,7 @@ paths:
                 after: { type: string, description: The last path of the previous page. }
       responses:
         "200":
-          description: "`items` are znodes as `importZnodes` takes them, ephemeral ones with their `session`; none at the end. `maxRequestBytes` is the node's request limit."
+          description: "`items` contains znodes in the format of `importZnodes`, and is empty after the last page. Ephemeral znodes include their `session`. `maxRequestBytes` is the node's request size limit."
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -2234,22 +2235,22 @@ paths:
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/coordination/znodes/import:
     parameters:
-      - { name: tree, in: query, description: "Number of the tree.", schema: { type: integer, minimum: 1, maximum: 8, default: 1 } }
+      - { name: tree, in: query, description: The tree number., schema: { type: integer, minimum: 1, maximum: 8, default: 1 } }
     post:
       tags: [coordination]
       operationId: importZnodes
-      summary: Stores znodes with the stats that they had in another ZooKeeper, all or none. Right of an OPERATOR.
+      summary: Atomically imports znodes with the stats that they had in another ZooKeeper. Requires the OPERATOR role.
       requestBody:
         content:
           application/json:
             schema:
               type: object
               properties:
-                zxid: { type: integer, format: int64, description: The last zxid of the source; the tree continues above it. }
+                zxid: { type: integer, format: int64, description: The last zxid of the source. Later changes to the tree get higher zxids. }
                 items:
                   type: array
                   maxItems: 1000
-                  description: Parents first. An existing znode is overwritten, but its `childrenCreated` never goes back.
+                  description: Parents first. An existing znode is overwritten, but its `childrenCreated` never decreases.
                   items:
                     type: object
                     required: [path, access]
@@ -2264,34 +2265,34 @@ paths:
                       changedMs: { type: integer, format: int64 }
                       version: { type: integer }
                       aclVersion: { type: integer }
-                      childrenCreated: { type: integer, description: The number of the next sequential child. }
+                      childrenCreated: { type: integer, description: The sequence number of the next sequential child. }
                       container: { type: boolean }
                       ttlMs: { type: integer, format: int64 }
       responses:
         "200":
-          description: Done, durably.
+          description: The change is durable.
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "409":
-          description: A znode cannot be imported; the message names it and the reason.
+          description: A znode cannot be imported. The message gives its path and the reason.
           content: { application/json: { schema: { type: object } } }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/coordination/znodes:
     parameters:
-      - { name: path, in: query, description: "As /name/name.", schema: { type: string, default: / } }
-      - { name: tree, in: query, description: "Number of the tree, of all calls below coordination; see zookeeper.tree-ports.", schema: { type: integer, minimum: 1, maximum: 8, default: 1 } }
+      - { name: path, in: query, description: "The znode path, such as /name/name.", schema: { type: string, default: / } }
+      - { name: tree, in: query, description: The tree number. All coordination routes accept this parameter; see zookeeper.tree-ports., schema: { type: integer, minimum: 1, maximum: 8, default: 1 } }
     get:
       tags: [coordination]
       operationId: znode
-      summary: A znode and a part of its children, by name. Right of a VIEWER.
+      summary: Returns a znode and one page of its children, sorted by name. Requires the VIEWER role.
       parameters:
-        - { name: after, in: query, description: "Children after this name.", schema: { type: string } }
-        - { name: limit, in: query, description: "Children at most.", schema: { type: integer, minimum: 1, maximum: 10000, default: 100 } }
+        - { name: after, in: query, description: Returns the children that sort after this name., schema: { type: string } }
+        - { name: limit, in: query, description: Maximum number of children., schema: { type: integer, minimum: 1, maximum: 10000, default: 100 } }
       responses:
         "200":
-          description: Its data as `text`, or as `base64` if it is none; `items` are the children.
+          description: The data is in `text`, or in `base64` if it is binary. `items` contains the children.
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -2301,7 +2302,7 @@ paths:
     put:
       tags: [coordination]
       operationId: putZnode
-      summary: Makes a znode or changes its data. Right of an OPERATOR.
+      summary: Creates a znode or updates its data. Requires the OPERATOR role.
       requestBody:
         content:
           application/json:
@@ -2309,13 +2310,13 @@ paths:
               type: object
               properties:
                 text: { type: string }
-                base64: { type: string, description: Data that is no text. }
-                version: { type: integer, description: "The one that it must have, -1 for any.", default: -1 }
-                parents: { type: boolean, description: Makes what is missing above it., default: false }
-                access: { type: array, items: { type: object }, description: "Who may do what, as a znode shows it; absent, everybody." }
+                base64: { type: string, description: Binary data. }
+                version: { type: integer, description: "The expected version, or -1 for any version.", default: -1 }
+                parents: { type: boolean, description: Creates missing parent znodes., default: false }
+                access: { type: array, items: { type: object }, description: "The ACL, in the format in which a znode is returned. Default: open to all." }
       responses:
         "200":
-          description: Done, durably.
+          description: The change is durable.
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -2326,12 +2327,12 @@ paths:
     delete:
       tags: [coordination]
       operationId: deleteZnode
-      summary: Deletes a znode. Right of an OPERATOR.
+      summary: Deletes a znode. Requires the OPERATOR role.
       parameters:
-        - { name: all, in: query, description: "Also what is below it, in one step.", schema: { type: boolean, default: false } }
+        - { name: all, in: query, description: "Also deletes all descendants, atomically.", schema: { type: boolean, default: false } }
       responses:
         "200":
-          description: Done, durably.
+          description: The change is durable.
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -2343,12 +2344,12 @@ paths:
     get:
       tags: [coordination]
       operationId: coordinationSessions
-      summary: Sessions of clients of ZooKeeper and of those who hold locks. Right of a VIEWER.
+      summary: Lists the sessions of ZooKeeper clients and lock holders. Requires the VIEWER role.
       parameters:
-        - { name: limit, in: query, description: "Sessions at most.", schema: { type: integer, minimum: 1, maximum: 100000, default: 100000 } }
+        - { name: limit, in: query, description: Maximum number of sessions., schema: { type: integer, minimum: 1, maximum: 100000, default: 100000 } }
       responses:
         "200":
-          description: All of them.
+          description: The complete list.
           content: { application/json: { schema: { type: object } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2356,17 +2357,17 @@ paths:
     post:
       tags: [coordination]
       operationId: beginSession
-      summary: Begins a session, which ends with all that it holds when nothing was heard of it for its time.
+      summary: Creates a session. If no heartbeat arrives within its timeout, it expires and everything that it holds is released.
       requestBody:
         content:
           application/json:
             schema:
               type: object
               properties:
-                timeoutMs: { type: integer, default: 15000, description: "The node may make it shorter or longer; the answer tells." }
+                timeoutMs: { type: integer, default: 15000, description: The requested timeout. The node can lower or raise it; the response has the negotiated value. }
       responses:
         "201":
-          description: "`session` is for its owner only."
+          description: "`session` is a secret that only its owner should know."
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -2378,10 +2379,10 @@ paths:
     get:
       tags: [coordination]
       operationId: clientSession
-      summary: A session, by its `id` in the list, with the znodes that end with it and the paths that it watches at this node. Right of a VIEWER.
+      summary: Returns a session by its `id` in the list, with its ephemeral znodes and the paths that it watches on this node. Requires the VIEWER role.
       responses:
         "200":
-          description: "It; `znodes` and `watches` have a thousand paths at most."
+          description: The session. `znodes` and `watches` each contain at most 1,000 paths.
           content: { application/json: { schema: { type: object } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2390,10 +2391,10 @@ paths:
     put:
       tags: [coordination]
       operationId: beat
-      summary: Tells that the owner of a session lives. Any other call with the session does, too.
+      summary: Sends a session heartbeat. Any other request with the session also counts as a heartbeat.
       responses:
         "200":
-          description: It goes on.
+          description: The session is still active.
           content: { application/json: { schema: { type: object } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2402,10 +2403,10 @@ paths:
     delete:
       tags: [coordination]
       operationId: endSession
-      summary: Ends a session and gives back what it holds.
+      summary: Closes a session and releases everything that it holds.
       responses:
         "200":
-          description: It has ended.
+          description: The session is closed.
           content: { application/json: { schema: { type: object } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2415,7 +2416,7 @@ paths:
     post:
       tags: [coordination]
       operationId: ids
-      summary: Makes ids that rise with time and never come twice.
+      summary: Generates unique, time-ordered ids (Snowflake ids).
       requestBody:
         required: true
         content:
@@ -2424,10 +2425,10 @@ paths:
               type: object
               properties:
                 count: { type: integer, minimum: 1, maximum: 10000, default: 1 }
-                spanMs: { type: integer, minimum: 0, maximum: 60000, default: 0, description: "Not 0: a stretch of so many milliseconds to make ids of. It may be shorter in the first minute after a restore." }
+                spanMs: { type: integer, minimum: 0, maximum: 60000, default: 0, description: "If not 0, reserves a time range of this many milliseconds, from which the caller generates ids. The range can be shorter in the first minute after a restore." }
       responses:
         "200":
-          description: "`ids` as texts, or `worker`, `fromMs` and `untilMs` of a stretch."
+          description: "`ids` as strings, or the `worker`, `fromMs` and `untilMs` of a reserved range."
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -2438,10 +2439,10 @@ paths:
     get:
       tags: [coordination]
       operationId: locks
-      summary: Locks that somebody holds. Right of a VIEWER.
+      summary: Lists the locks that are held. Requires the VIEWER role.
       responses:
         "200":
-          description: All of them.
+          description: The complete list.
           content: { application/json: { schema: { type: object } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2452,13 +2453,13 @@ paths:
     get:
       tags: [coordination]
       operationId: lock
-      summary: Who holds a lock and who waits.
+      summary: Returns the holders and waiters of a lock.
       parameters:
-        - { name: changedAfter, in: query, description: "Answers when `changed` is above this, or after waitMs.", schema: { type: integer } }
+        - { name: changedAfter, in: query, description: "Long polling: responds when `changed` exceeds this value, or after `waitMs`.", schema: { type: integer } }
         - { name: waitMs, in: query, schema: { type: integer, minimum: 1, maximum: 30000, default: 30000 } }
       responses:
         "200":
-          description: It; nobody holds one without `held`.
+          description: The lock. It is free if `held` is empty.
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -2467,10 +2468,10 @@ paths:
     put:
       tags: [coordination]
       operationId: acquire
-      summary: Takes a lock, at once or after waiting in line.
+      summary: Acquires a lock, immediately or after waiting in its queue.
       description: |
-        The same call again is the same wish: it neither waits anew nor takes a second time.
-        After 409 others have the lock, and the wish is withdrawn.
+        The request is idempotent: a retry neither restarts the wait nor acquires the lock a second time.
+        A 409 response means that others hold the lock and that the request was withdrawn.
       requestBody:
         content:
           application/json:
@@ -2478,14 +2479,14 @@ paths:
               type: object
               properties:
                 session: { type: string }
-                holder: { type: string, description: Tells several wishes of one session apart., default: "-" }
-                of: { type: integer, description: "Permits that there are: for a semaphore; all say the same." }
-                permits: { type: integer, description: "How many are wanted; absent, all of them. With 1 and without `of` the lock is shared. With 0 all `of` get it together, as at a barrier." }
-                data: { type: string, description: For others to see. }
+                holder: { type: string, description: Distinguishes several requests of one session., default: "-" }
+                of: { type: integer, description: Total number of permits of a semaphore. All callers must send the same value. }
+                permits: { type: integer, description: "Number of permits to acquire. Default: all. 1 without `of` acquires a shared lock. With 0, `of` callers acquire it together, as at a barrier." }
+                data: { type: string, description: Data that other clients can read. }
                 waitMs: { type: integer, minimum: 0, maximum: 30000, default: 0 }
       responses:
         "200":
-          description: "It is held. `token` grows with each grant: what the lock guards should refuse a token below one that it has seen."
+          description: The lock is held. `token` is a fencing token that increases with each grant. The protected resource should reject a token that is lower than one it has seen.
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -2496,13 +2497,13 @@ paths:
     delete:
       tags: [coordination]
       operationId: releaseLock
-      summary: Gives a lock back.
+      summary: Releases a lock.
       parameters:
         - { name: session, in: query, schema: { type: string } }
         - { name: holder, in: query, schema: { type: string, default: '-' } }
       responses:
         "200":
-          description: "`released` is false if there was nothing to give back."
+          description: "`released` is false if there was nothing to release."
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -2515,10 +2516,10 @@ paths:
     put:
       tags: [coordination]
       operationId: meet
-      summary: Waits until `size` sessions have come.
+      summary: Waits until `size` sessions have reached the barrier.
       description: |
-        All of them are answered together and stay until they leave. Who comes later meets the next ones.
-        After 409 not all have come, and this one has gone again.
+        All participants get their responses together, and stay at the barrier until they leave. A later caller waits for the next round.
+        A 409 response means that not all participants arrived and that the caller has left the barrier.
       requestBody:
         content:
           application/json:
@@ -2526,12 +2527,12 @@ paths:
               type: object
               properties:
                 session: { type: string }
-                holder: { type: string, description: Tells several of one session apart., default: "-" }
-                size: { type: integer, minimum: 1, description: All say the same. }
+                holder: { type: string, description: Distinguishes several participants of one session., default: "-" }
+                size: { type: integer, minimum: 1, description: Number of participants. All callers must send the same value. }
                 waitMs: { type: integer, minimum: 0, maximum: 30000, default: 0 }
       responses:
         "200":
-          description: "All are there. `token` is the same for all, and grows from meeting to meeting."
+          description: All participants have arrived. They get the same `token`, which increases with each round.
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -2542,13 +2543,13 @@ paths:
     delete:
       tags: [coordination]
       operationId: leaveBarrier
-      summary: Leaves; the next ones may meet when all have left.
+      summary: Leaves a barrier. The next round can start when all participants have left.
       parameters:
         - { name: session, in: query, schema: { type: string } }
         - { name: holder, in: query, schema: { type: string, default: '-' } }
       responses:
         "200":
-          description: "`released` is false if it was not there."
+          description: "`released` is false if the caller was not at the barrier."
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -2561,13 +2562,13 @@ paths:
     get:
       tags: [coordination]
       operationId: members
-      summary: Who is in a group, in the order in which they came.
+      summary: Lists the members of a group, in the order in which they joined.
       parameters:
-        - { name: changedAfter, in: query, description: "Answers when `changed` is above this, or after waitMs.", schema: { type: integer } }
+        - { name: changedAfter, in: query, description: "Long polling: responds when `changed` exceeds this value, or after `waitMs`.", schema: { type: integer } }
         - { name: waitMs, in: query, schema: { type: integer, minimum: 1, maximum: 30000, default: 30000 } }
       responses:
         "200":
-          description: "`members`, each with its data."
+          description: The `members`, each with its data.
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -2576,7 +2577,7 @@ paths:
     put:
       tags: [coordination]
       operationId: join
-      summary: Joins a group until the session ends.
+      summary: Joins a group. The membership lasts until the session ends.
       requestBody:
         content:
           application/json:
@@ -2584,11 +2585,11 @@ paths:
               type: object
               properties:
                 session: { type: string }
-                member: { type: string, description: Its name among those of the session., default: "-" }
-                data: { type: string, description: "For others to see, such as an address." }
+                member: { type: string, description: Distinguishes several members of one session., default: "-" }
+                data: { type: string, description: "Data that other clients can read, such as an address." }
       responses:
         "200":
-          description: It is a member.
+          description: The caller is a member.
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -2604,7 +2605,7 @@ paths:
         - { name: member, in: query, schema: { type: string, default: '-' } }
       responses:
         "200":
-          description: "`released` is false if it was no member."
+          description: "`released` is false if the caller was not a member."
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -2615,40 +2616,40 @@ paths:
     get:
       tags: [coordination]
       operationId: serverCommands
-      summary: Names of the commands of ZooKeeper's admin server that are answered here. Right of a VIEWER.
+      summary: Lists the supported ZooKeeper AdminServer commands. Requires the VIEWER role.
       responses:
         "200":
-          description: "`commands`."
+          description: The names, as `commands`.
           content: { application/json: { schema: { type: object } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
   /commands/{command}:
     parameters:
-      - { name: command, in: path, required: true, description: "As `monitor`, or its word of four letters.", schema: { type: string } }
+      - { name: command, in: path, required: true, description: "A command name such as `monitor`, or its four-letter word.", schema: { type: string } }
     get:
       tags: [coordination]
       operationId: serverCommand
-      summary: What ZooKeeper's admin server answers, in its form. Right of a VIEWER.
+      summary: Runs a ZooKeeper AdminServer command and responds in ZooKeeper's format. Requires the VIEWER role.
       responses:
         "200":
-          description: "`command`, `error` (null) and what was asked for."
+          description: "`command`, `error` (null) and the command's output."
           content: { application/json: { schema: { type: object } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404":
-          description: "There is no such command: `error` says so."
+          description: The command is unknown. `error` contains the message.
           content: { application/json: { schema: { type: object } } }
         "503":
-          description: "The node cannot serve now: `error` says so."
+          description: The node is not serving requests. `error` contains the message.
           content: { application/json: { schema: { type: object } } }
   /api/v1/coordination/filters:
     get:
       tags: [coordination]
       operationId: filters
-      summary: Filters, and how often something was added to each. Right of a VIEWER.
+      summary: Lists the Bloom filters, with the number of additions to each. Requires the VIEWER role.
       responses:
         "200":
-          description: All of them.
+          description: The complete list.
           content: { application/json: { schema: { type: object } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2659,12 +2660,12 @@ paths:
     get:
       tags: [coordination]
       operationId: mayHave
-      summary: Whether a key may have been added.
+      summary: Tests whether a key may have been added to a Bloom filter.
       parameters:
         - { name: key, in: query, schema: { type: string } }
       responses:
         "200":
-          description: "`mayHave`: false is certain, true is wrong for one key in a hundred."
+          description: "`mayHave`. False is definite; the false positive rate is 1%."
           content: { application/json: { schema: { type: object } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2672,7 +2673,7 @@ paths:
     post:
       tags: [coordination]
       operationId: addToFilter
-      summary: Adds keys to a filter, and makes it with the first of them.
+      summary: Adds keys to a Bloom filter. The first request creates the filter.
       requestBody:
         required: true
         content:
@@ -2681,10 +2682,10 @@ paths:
               type: object
               properties:
                 add: { type: array, maxItems: 10000, items: { type: string } }
-                expected: { type: integer, minimum: 1, maximum: 5000000, default: 100000, description: How many keys there will be; counts with the first call. }
+                expected: { type: integer, minimum: 1, maximum: 5000000, default: 100000, description: Expected number of keys. Applies only when the filter is created. }
       responses:
         "200":
-          description: How often something was added, durably.
+          description: The number of additions. The change is durable.
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -2693,10 +2694,10 @@ paths:
     delete:
       tags: [coordination]
       operationId: removeFilter
-      summary: Removes a filter.
+      summary: Deletes a Bloom filter.
       responses:
         "200":
-          description: Whether it was there.
+          description: Whether the filter existed.
           content: { application/json: { schema: { type: object } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2705,10 +2706,10 @@ paths:
     get:
       tags: [coordination]
       operationId: caches
-      summary: Caches, and how many keys each has. Right of a VIEWER.
+      summary: Lists the caches, with the number of keys in each. Requires the VIEWER role.
       responses:
         "200":
-          description: All of them.
+          description: The complete list.
           content: { application/json: { schema: { type: object } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2720,10 +2721,10 @@ paths:
     get:
       tags: [coordination]
       operationId: peekIntoCache
-      summary: A text that is there.
+      summary: Returns a cached value, if the key is present.
       responses:
         "200":
-          description: "`value`, a text or null: it is known that there is none."
+          description: "`value` is a string, or null if the absence of a value is cached."
           content: { application/json: { schema: { type: object } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2732,19 +2733,19 @@ paths:
     post:
       tags: [coordination]
       operationId: findInCache
-      summary: A text, or the task to make it, which one caller gets while the others wait.
+      summary: Returns a cached value. On a miss, one caller is asked to load the value while the others wait.
       requestBody:
         content:
           application/json:
             schema:
               type: object
               properties:
-                ttlMs: { type: integer, minimum: 1000, default: 600000, description: How long the text will last. }
-                loadMs: { type: integer, minimum: 100, maximum: 600000, default: 30000, description: How long making it may take; then another one may try. }
-                waitMs: { type: integer, minimum: 0, maximum: 25000, default: 0, description: How long to wait for somebody who makes it. }
+                ttlMs: { type: integer, minimum: 1000, default: 600000, description: Time to live of the value. }
+                loadMs: { type: integer, minimum: 100, maximum: 600000, default: 30000, description: "Timeout for loading the value. After it, another caller can load the value." }
+                waitMs: { type: integer, minimum: 0, maximum: 25000, default: 0, description: How long to wait while another caller loads the value. }
       responses:
         "200":
-          description: "`value`, or `load`: make the text, and bring this along with it."
+          description: Either `value`, or a `load` token. With a token, the caller must load the value and PUT it together with the token.
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -2754,19 +2755,19 @@ paths:
     put:
       tags: [coordination]
       operationId: putIntoCache
-      summary: Keeps a text for 90 to 100 % of its time.
+      summary: Stores a value. It expires after 90 to 100% of its TTL.
       requestBody:
         content:
           application/json:
             schema:
               type: object
               properties:
-                value: { type: string, nullable: true, description: Up to 512 KiB; null if there is none. }
+                value: { type: string, nullable: true, description: "A string of up to 512 KiB, or null to cache the absence of a value." }
                 ttlMs: { type: integer, minimum: 1000, default: 600000 }
-                load: { type: string, description: "Of the answer to POST: a text that was removed meanwhile is not kept. Without it the text is what it is from now on." }
+                load: { type: string, description: "The token from the POST response. With it, the value is not stored if the key was invalidated meanwhile. Without it, the value is stored unconditionally." }
       responses:
         "200":
-          description: "`kept`, true or false."
+          description: "`kept` is true if the value was stored."
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -2775,12 +2776,12 @@ paths:
     delete:
       tags: [coordination]
       operationId: removeFromCache
-      summary: Forgets a text; who makes it at this moment may not keep it.
+      summary: Invalidates a key. The result of a load in progress is not stored.
       parameters:
-        - { name: load, in: query, schema: { type: string }, description: "Of the answer to POST: the caller cannot make the text, so another one may try." }
+        - { name: load, in: query, schema: { type: string }, description: "The token from the POST response. Reports that the caller cannot load the value, so that another caller can try." }
       responses:
         "200":
-          description: Done.
+          description: Success.
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -2790,10 +2791,10 @@ paths:
     get:
       tags: [coordination]
       operationId: counters
-      summary: Counters that are not 0. Right of a VIEWER.
+      summary: Lists the counters whose value is not 0. Requires the VIEWER role.
       responses:
         "200":
-          description: All of them.
+          description: The complete list.
           content: { application/json: { schema: { type: object } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2804,13 +2805,13 @@ paths:
     get:
       tags: [coordination]
       operationId: counter
-      summary: The value of a counter.
+      summary: Returns the value of a counter.
       parameters:
-        - { name: atMost, in: query, description: "Answers when the value is no more than this, or after waitMs: a latch.", schema: { type: integer } }
+        - { name: atMost, in: query, description: "Long polling, for use as a latch: responds when the value is at most this, or after `waitMs`.", schema: { type: integer } }
         - { name: waitMs, in: query, schema: { type: integer, minimum: 1, maximum: 30000, default: 30000 } }
       responses:
         "200":
-          description: It.
+          description: The counter.
           content: { application/json: { schema: { type: object } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -2819,7 +2820,7 @@ paths:
     post:
       tags: [coordination]
       operationId: count
-      summary: Adds to a counter, unless that would leave it below `least`.
+      summary: Adds to a counter, unless the result would be less than `least`.
       requestBody:
         content:
           application/json:
@@ -2827,10 +2828,10 @@ paths:
               type: object
               properties:
                 add: { type: integer, default: 1 }
-                least: { type: integer, description: "With it the counter never falls below: it is left as it is, and the answer is 409." }
+                least: { type: integer, description: "The minimum value. If the result would be lower, the counter is unchanged and the response is 409." }
       responses:
         "200":
-          description: The new value, durably.
+          description: The new value. The change is durable.
           content: { application/json: { schema: { type: object } } }
         "409": { $ref: "#/components/responses/Conflict" }
         "400": { $ref: "#/components/responses/BadRequest" }
@@ -2841,12 +2842,12 @@ components:
   securitySchemes:
     basic: { type: http, scheme: basic }
     token: { type: http, scheme: bearer }
-    session: { type: apiKey, in: cookie, name: mainstay-8700, description: "The number is the port that is listened on." }
+    session: { type: apiKey, in: cookie, name: mainstay-8700, description: The number in the cookie name is the listener's port. }
   parameters:
-    Gid: { name: gid, in: path, required: true, description: Names the transaction., schema: { type: string, maxLength: 128 } }
-    Node: { name: node, in: path, required: true, description: Its name or number., schema: { type: string } }
+    Gid: { name: gid, in: path, required: true, description: The global transaction id., schema: { type: string, maxLength: 128 } }
+    Node: { name: node, in: path, required: true, description: The node name or number., schema: { type: string } }
     Vhost:
-      { name: vhost, in: query, description: "The virtual host, / if absent.", schema: { type: string } }
+      { name: vhost, in: query, description: "The virtual host. Default: /.", schema: { type: string } }
     VhostLimit: { name: limit, in: path, required: true, schema: { enum: [max-connections, max-queues] } }
     UserLimit: { name: limit, in: path, required: true, schema: { enum: [max-connections, max-channels] } }
     VhostName: { name: vhost, in: path, required: true, schema: { type: string } }
@@ -2854,15 +2855,15 @@ components:
     Exchange: { name: exchange, in: path, required: true, schema: { type: string } }
     Policy: { name: policy, in: path, required: true, schema: { type: string } }
     Queue: { name: queue, in: path, required: true, schema: { type: string } }
-    Connection: { name: connection, in: path, required: true, description: Its id., schema: { type: string } }
-    Reason: { name: reason, in: query, description: What the client is told., schema: { type: string, maxLength: 200 } }
-    Page: { name: page, in: query, description: "From 1; absent: the whole list.", schema: { type: integer, minimum: 1 } }
+    Connection: { name: connection, in: path, required: true, description: The cluster id., schema: { type: string } }
+    Reason: { name: reason, in: query, description: The reason that is sent to the client., schema: { type: string, maxLength: 200 } }
+    Page: { name: page, in: query, description: "The page number, starting at 1. Without it, the whole list is returned.", schema: { type: integer, minimum: 1 } }
     PageSize: { name: pageSize, in: query, schema: { type: integer, minimum: 1, maximum: 500, default: 100 } }
-    NamePart: { name: name, in: query, description: "What has this text in its name, whatever its case; of a connection in its user or client too, of a binding in its routing key or destination too.", schema: { type: string } }
-    Sort: { name: sort, in: query, description: One of the fields; the error names those that there are., schema: { type: string } }
-    Reverse: { name: reverse, in: query, description: The highest first., schema: { type: boolean, default: false } }
+    NamePart: { name: name, in: query, description: "A case-insensitive substring of the name. Also matches the user or client of a connection, and the routing key or destination of a binding.", schema: { type: string } }
+    Sort: { name: sort, in: query, description: The field to sort by. The error for an unknown field lists the valid ones., schema: { type: string } }
+    Reverse: { name: reverse, in: query, description: Sorts in descending order., schema: { type: boolean, default: false } }
     Count:
-      { name: count, in: query, description: At most so many., schema: { type: integer, minimum: 1, maximum: 1000 } }
+      { name: count, in: query, description: Maximum number of messages., schema: { type: integer, minimum: 1, maximum: 1000 } }
     User:
       name: user
       in: path
@@ -2882,44 +2883,44 @@ components:
     Namespace:
       name: namespace
       in: query
-      description: "403 if the user is bound to others. A namespace is made by its first registration, with a name as in Namespaces."
+      description: The response is 403 if the user is bound to other namespaces. The first registration creates a namespace; the `Namespaces` schema defines valid names.
       schema: { type: string, default: default, maxLength: 256 }
     OnlyNew:
       name: If-None-Match
       in: header
-      description: "`*`: 412 instead of a change of what is there."
+      description: With `*`, an existing resource is not changed and the response is 412.
       schema: { const: "*" }
   responses:
     BadRequest:
-      description: Something that was sent cannot be taken; the error says what would be.
+      description: The request is invalid. The error states what is allowed.
       content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
     Credentials:
-      description: Credentials are missing or wrong; WWW-Authenticate names what is taken.
+      description: Credentials are missing or invalid. WWW-Authenticate lists the accepted schemes.
       headers: { WWW-Authenticate: { schema: { type: string } } }
       content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
     Forbidden:
-      description: The role may not do it, the user is bound to other namespaces, a page of another site sent it, or the header Host names another machine.
+      description: The role lacks the permission, the user is bound to other namespaces, the request is cross-site, or the Host header names another machine.
       content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
     NotFound:
-      description: There is no such thing.
+      description: The resource does not exist.
       content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
     Conflict:
-      description: Something that is there stands against it.
+      description: The request conflicts with the current state.
       content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
     Exists:
-      description: It is there already, and If-None-Match was sent.
+      description: The resource already exists, and If-None-Match was sent.
       content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
     TooMuch:
-      description: The body is too large, or a limit on users, tokens or instances is reached.
+      description: The body is too large, or the limit on users, tokens or instances is reached.
       content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
     Unavailable:
-      description: Not now, or nobody knows whether it happened; the same call again is safe.
+      description: The node is temporarily unavailable, or the outcome is unknown. It is safe to retry the request.
       content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
   schemas:
     CopiesPlan:
       type: object
       properties:
-        objection: { type: string, description: Why it cannot be; empty if it can. }
+        objection: { type: string, description: Why the operation is not possible; empty if it is possible. }
         moves:
           type: array
           items:
@@ -2939,7 +2940,7 @@ components:
               node: { type: integer }
               name: { type: string }
               copies: { type: boolean }
-              freeBytes: { type: integer, description: Of its disk; -1 if it is not known. }
+              freeBytes: { type: integer, description: Free disk space; -1 if unknown. }
               journalBytes: { type: integer }
               busyPercent: { type: integer }
     Replacement:
@@ -2947,10 +2948,10 @@ components:
       properties:
         node: { type: integer }
         name: { type: string }
-        objection: { type: string, description: Why it cannot be; empty if it can. }
-        needsMachine: { type: boolean, description: Whether a new machine must join for it. }
-        losesData: { type: boolean, description: Whether queues are on this node only. }
-        votes: { type: integer, description: In how many raft groups it still has a vote. }
+        objection: { type: string, description: Why the operation is not possible; empty if it is possible. }
+        needsMachine: { type: boolean, description: Whether a new node must join first. }
+        losesData: { type: boolean, description: Whether the node holds the only replica of some queues. }
+        votes: { type: integer, description: Number of raft groups in which the node is still a voter. }
         steps: { type: array, items: { type: string } }
     Drained:
       type: object
@@ -2968,7 +2969,7 @@ components:
         filters: { type: array, items: { $ref: "#/components/schemas/Clause" } }
         metadata: { type: object, additionalProperties: { type: string } }
     Clause:
-      description: "As in Spring Cloud Gateway: Path=/orders/**, or a name with args."
+      description: "A predicate or filter in Spring Cloud Gateway syntax: a shortcut such as Path=/orders/**, or a `name` with `args`."
       oneOf:
         - { type: string }
         - { type: object, required: [name], properties: { name: { type: string }, args: { type: object } } }
@@ -2980,7 +2981,7 @@ components:
         added: { type: array, items: { type: string } }
         changed: { type: array, items: { type: string } }
         removed: { type: array, items: { type: string } }
-        notes: { type: array, items: { type: string }, description: What has no effect here. }
+        notes: { type: array, items: { type: string }, description: Settings that have no effect in Mainstay. }
     TransactionRow:
       type: object
       required: [gid, mode, status, branches, createdMs, changedMs, heldUp, parked, problem]
@@ -2991,19 +2992,19 @@ components:
         branches: { type: integer }
         createdMs: { type: integer }
         changedMs: { type: integer }
-        heldUp: { type: boolean, description: A call had no result. }
-        parked: { type: boolean, description: Only an operator goes on. }
-        problem: { type: string, description: What a call complained about or why it was undone; empty if nothing did. }
+        heldUp: { type: boolean, description: Whether the transaction is stalled because a branch call had no result. }
+        parked: { type: boolean, description: "Whether retries have stopped, so that an operator must act." }
+        problem: { type: string, description: "The error of a branch call, or the reason for the rollback; empty if there is neither." }
     Transaction:
       allOf:
         - { $ref: "#/components/schemas/TransactionRow" }
         - type: object
           properties:
-            reason: { type: string, description: Why it is undone. }
+            reason: { type: string, description: The reason for the rollback. }
             user: { type: string }
-            note: { type: string, description: The client's own data. }
+            note: { type: string, description: The client's custom data. }
             timeoutMs: { type: integer }
-            dueMs: { type: integer, description: When something is tried or given up next. }
+            dueMs: { type: integer, description: Time of the next retry or timeout. }
             calls:
               type: array
               items:
@@ -3020,7 +3021,7 @@ components:
                   problem: { type: string }
             acts:
               type: array
-              description: What operators did.
+              description: The audit trail of operator actions.
               items:
                 type: object
                 properties:
@@ -3032,16 +3033,16 @@ components:
       type: object
       required: [cluster, state, verdict, nodes, groups]
       properties:
-        cluster: { type: string, description: Its id. }
+        cluster: { type: string, description: The cluster id. }
         state:
           enum: [HEALTHY, DEGRADED, HALTED]
-          description: "`DEGRADED`: everything works, and less may be lost than if all nodes were there. `HALTED`: something cannot be changed."
-        verdict: { type: string, description: What may be lost at this moment. }
-        zones: { type: string, description: Whether a whole zone may be lost; empty if fewer than two have names. }
-        clocks: { type: string, description: Which clocks differ by more than a second; empty if none does. }
-        moving: { type: string, description: "How far copies of queues are that people move to another node, and what to do if it does not go on; empty if none move." }
-        movingFrom: { type: integer, description: The node that gives them; 0 if none does. }
-        format: { type: integer, description: "The format that the nodes write, see `mainstay cluster finalize`." }
+          description: "`DEGRADED`: everything works, but the cluster tolerates fewer failures than with all nodes up. `HALTED`: some writes are not possible."
+        verdict: { type: string, description: The failures that the cluster can currently tolerate. }
+        zones: { type: string, description: Whether the cluster can tolerate the loss of a whole zone; empty if fewer than two zones are named. }
+        clocks: { type: string, description: The clocks that differ by more than one second; empty if there are none. }
+        moving: { type: string, description: "Progress of a replica move that an operator started, with advice if it stalls; empty if no move is in progress." }
+        movingFrom: { type: integer, description: The source node of the replica move; 0 if there is none. }
+        format: { type: integer, description: The format level that the nodes write. See `mainstay cluster finalize`. }
         nodes:
           type: array
           items:
@@ -3050,14 +3051,14 @@ components:
               node: { type: integer }
               name: { type: string }
               state: { enum: [up, away] }
-              impairments: { type: array, items: { enum: [disk-low, memory-low, slow] }, description: Why it leads no raft group that a healthier node can lead. }
-              leads: { type: integer, description: Raft groups. }
-              behind: { type: integer, description: "Entries that it has not applied, over all groups." }
-              clockMs: { type: integer, description: Milliseconds that its clock is ahead of that of the node which answers. }
-              mayStop: { type: boolean, description: Whether all others go on without it. }
-              stopSentence: { type: string, description: The same with the reason. }
-              address: { type: string, description: Where other nodes reach it. }
-              clients: { type: object, additionalProperties: { type: string }, description: Where clients reach it. }
+              impairments: { type: array, items: { enum: [disk-low, memory-low, slow] }, description: Conditions that keep the node from leading any raft group that a healthier node can lead. }
+              leads: { type: integer, description: Number of raft groups that the node leads. }
+              behind: { type: integer, description: "Number of entries that the node has not applied yet, summed over all raft groups." }
+              clockMs: { type: integer, description: "How far the node's clock is ahead of the responding node's clock, in milliseconds." }
+              mayStop: { type: boolean, description: Whether the other nodes can continue without this node. }
+              stopSentence: { type: string, description: "`mayStop` as a message, with the reason." }
+              address: { type: string, description: The address for connections from other nodes. }
+              clients: { type: object, additionalProperties: { type: string }, description: The addresses for client connections. }
               zone: { type: string }
               release: { type: string }
         groups:
@@ -3066,10 +3067,10 @@ components:
             type: object
             properties:
               name: { type: string }
-              leader: { type: integer, description: "-1: there is none." }
+              leader: { type: integer, description: The leader's node number; -1 if there is no leader. }
               voters: { type: array, items: { type: integer } }
               endOffset: { type: integer }
-              behind: { type: object, additionalProperties: { type: integer }, description: "Entries that each of its nodes has not applied, by the node's number." }
+              behind: { type: object, additionalProperties: { type: integer }, description: "Number of entries that each replica has not applied yet, keyed by node number." }
     Items:
       type: object
       required: [items]
@@ -3079,22 +3080,22 @@ components:
       type: object
       required: [changed]
       properties:
-        changed: { type: boolean, description: False if it was so before. }
+        changed: { type: boolean, description: False if the requested state already existed. }
     Count:
       type: object
       required: [messages]
       properties:
-        messages: { type: integer, description: How many went. }
+        messages: { type: integer, description: Number of messages removed. }
     Published:
       type: object
       required: [queues]
       properties:
-        queues: { type: integer, description: How many queues it went to. }
+        queues: { type: integer, description: Number of queues that the message was routed to. }
     Vhost:
       type: object
       properties:
         description: { type: string }
-        defaultQueueType: { enum: [classic, quorum, stream], description: "Of queues whose clients name none; absent: as it is." }
+        defaultQueueType: { enum: [classic, quorum, stream], description: "The type of queues that are declared without one. If absent, the setting is unchanged." }
     Exchange:
       type: object
       properties:
@@ -3107,48 +3108,48 @@ components:
       type: object
       properties:
         items: { type: array, items: { type: object } }
-        total: { type: integer, description: How many there are; with a page only. }
-        found: { type: integer, description: How many of them have the name; with a page only. }
-        page: { type: integer, description: The last one if there are not so many. }
+        total: { type: integer, description: Total number of items. Present only if `page` was given. }
+        found: { type: integer, description: Number of items that match `name`. Present only if `page` was given. }
+        page: { type: integer, description: The page returned. It is the last page if the requested number is too high. }
         pages: { type: integer }
     Messages:
       type: object
       properties:
         items: { type: array, items: { $ref: "#/components/schemas/QueuedMessage" } }
-        looked: { type: integer, description: "Of a look: how many messages it took to find these." }
+        looked: { type: integer, description: "Peek only: the number of messages that were scanned to find these." }
     QueuedMessage:
       type: object
-      description: Of AMQP's properties those that it has, as contentType, correlationId, headers and so on.
+      description: Also includes the AMQP properties that are set on the message, such as `contentType`, `correlationId` and `headers`.
       properties:
-        position: { type: integer, description: "Of a look: its place in the queue, from 1." }
+        position: { type: integer, description: "Peek only: the position in the queue, starting at 1." }
         exchange: { type: string }
         routingKey: { type: string }
-        redelivered: { type: boolean, description: It may have been delivered before. }
-        returns: { type: integer, description: "Of a quorum queue: how often it came back." }
-        bytes: { type: integer, description: Of the whole body. }
+        redelivered: { type: boolean, description: Whether the message may have been delivered before. }
+        returns: { type: integer, description: "Quorum queues only: how many times the message was requeued." }
+        bytes: { type: integer, description: Size of the whole body. }
         headers: { type: object }
         payload: { type: string }
         encoding: { enum: [text, base64] }
-        truncated: { type: boolean, description: Whether payload is only the beginning of the body. }
+        truncated: { type: boolean, description: Whether `payload` contains only the beginning of the body. }
     Move:
       type: object
       required: [target]
       properties:
-        target: { type: string, description: Another queue of the same virtual host. }
-        limit: { type: integer, minimum: 1, maximum: 10000, default: 10000, description: "At most so many, and not more than were ready at the beginning; about 64 MiB in one call. Call again for more." }
+        target: { type: string, description: Another queue in the same virtual host. }
+        limit: { type: integer, minimum: 1, maximum: 10000, default: 10000, description: "Maximum number of messages. One request moves no more than were ready at its start, and at most about 64 MiB. Repeat it to move more." }
     Moved:
       type: object
       properties:
         moved: { type: integer }
-        ready: { type: integer, description: How many were ready in the queue at the beginning. }
-        stopped: { type: string, description: "Why it ended before its time; empty: it did not." }
+        ready: { type: integer, description: Number of ready messages in the source queue at the start. }
+        stopped: { type: string, description: Why the move stopped early; empty if it did not. }
     Connection:
       type: object
       properties:
         id: { type: string }
-        node: { type: string, description: "To which it is connected; empty: the one that answers." }
-        name: { type: string, description: "As RabbitMQ names it: 127.0.0.1:40000 -> 127.0.0.1:5672" }
-        client: { type: string, description: What the client calls itself. }
+        node: { type: string, description: The node that the client is connected to; empty for the responding node. }
+        name: { type: string, description: "The name in RabbitMQ's format, such as 127.0.0.1:40000 -> 127.0.0.1:5672" }
+        client: { type: string, description: The name that the client reports. }
         user: { type: string }
         vhost: { type: string }
         protocol: { type: string }
@@ -3158,14 +3159,14 @@ components:
         channels: { type: integer }
         bytesIn: { type: integer }
         bytesOut: { type: integer }
-        bytesInRate: { type: number, description: As the rates of a queue. }
+        bytesInRate: { type: number, description: Calculated in the same way as the rates of a queue. }
         bytesOutRate: { type: number }
-        clientProperties: { type: object, description: "Of one connection only, as what follows." }
+        clientProperties: { type: object, description: This field and the following ones are present only when a single connection is requested. }
         authMechanism: { type: string }
         channelMax: { type: integer }
         frameMax: { type: integer }
         heartbeatSeconds: { type: integer }
-        channelItems: { type: array, items: { type: object }, description: Channels; each has consumerItems. }
+        channelItems: { type: array, items: { type: object }, description: "The channels, each with its `consumerItems`." }
     NewQueue:
       type: object
       properties:
@@ -3181,23 +3182,23 @@ components:
         durable: { type: boolean }
         autoDelete: { type: boolean }
         exclusive: { type: boolean }
-        state: { enum: [running, down], description: "Down: its raft group is out of service; nothing can be asked of the queue, and its figures are those that it had." }
-        ready: { type: integer, description: Messages that can be delivered. }
-        unacked: { type: integer, description: Delivered and not settled. }
-        bytes: { type: integer, description: Of bodies. }
+        state: { enum: [running, down], description: "`down`: the queue's raft group is out of service. The queue accepts no requests, and its statistics are the last known ones." }
+        ready: { type: integer, description: Number of messages that are ready for delivery. }
+        unacked: { type: integer, description: Number of messages that are delivered but not yet settled. }
+        bytes: { type: integer, description: Total size of the message bodies. }
         consumers: { type: integer }
-        published: { type: integer, description: Since this process leads the queue; likewise the next three. }
+        published: { type: integer, description: "Counted since this process became the queue's leader, as are `delivered`, `acked` and `redelivered`." }
         delivered: { type: integer }
         acked: { type: integer }
         redelivered: { type: integer }
-        duplicates: { type: integer, description: Messages of publishers that number them which the queue had and did not take again. }
-        publishRate: { type: number, description: "A second, from one call that asked to the next, at least a second apart; the first answer is 0. Likewise the next two." }
+        duplicates: { type: integer, description: Number of messages with a publisher sequence number that the queue had already stored and therefore discarded. }
+        publishRate: { type: number, description: Messages per second between two requests that are at least one second apart; 0 in the first response. The same applies to `deliverRate` and `ackRate`. }
         deliverRate: { type: number }
         ackRate: { type: number }
         policy: { type: string }
         operatorPolicy: { type: string }
-        arguments: { type: object, description: As declared. }
-        settings: { type: object, description: "Of one queue only: what arguments and policies together ask for; limits that there are not are left out." }
+        arguments: { type: object, description: The arguments as declared. }
+        settings: { type: object, description: The effective settings from arguments and policies; limits that are not set are omitted. Present only when a single queue is requested. }
     Limit:
       type: object
       required: [most]
@@ -3224,13 +3225,13 @@ components:
     Permission:
       type: object
       properties:
-        configure: { type: string, description: A regular expression; empty allows nothing. }
+        configure: { type: string, description: A regular expression. An empty string permits nothing. }
         write: { type: string }
         read: { type: string }
     Message:
       type: object
       properties:
-        exchange: { type: string, description: Empty is the default exchange. }
+        exchange: { type: string, description: An empty string selects the default exchange. }
         routingKey: { type: string }
         payload: { type: string }
         encoding: { enum: [text, base64], default: text }
@@ -3247,9 +3248,9 @@ components:
       type: object
       required: [code, message, allowed]
       properties:
-        code: { type: string, description: For programs. }
-        message: { type: string, description: A sentence for people. }
-        allowed: { type: string, description: What would have been taken; may be empty. }
+        code: { type: string, description: A machine-readable error code. }
+        message: { type: string, description: A human-readable error message. }
+        allowed: { type: string, description: The values that would have been accepted; can be empty. }
     Changed:
       type: object
       required: [revision]
@@ -3260,37 +3261,37 @@ components:
     Status: { enum: [UP, DOWN, STARTING, OUT_OF_SERVICE, UNKNOWN] }
     Port:
       enum: [eureka, grpc, http]
-      description: "`http` is admin API, console and metrics, but for what concerns users or messaging: that is for users as soon as there are some."
+      description: "`http` covers the admin API, the console and metrics. The routes for users and messaging are an exception: they require credentials as soon as a user exists."
     Access:
       type: object
       required: [users, openTo, keptOpen, clients]
       properties:
-        users: { type: boolean, description: Whether there are users. }
+        users: { type: boolean, description: Whether any users exist. }
         openTo:
           type: object
-          description: "By port, and for `messaging`: `users`, or whom it lets in without."
+          description: "For each port and for `messaging`: `users`, or a description of the clients that are accepted without credentials."
           additionalProperties: { type: string }
-        keptOpen: { type: array, items: { $ref: "#/components/schemas/Port" }, description: Opened by name. New users do not close them. }
+        keptOpen: { type: array, items: { $ref: "#/components/schemas/Port" }, description: Ports that were opened explicitly. Creating users does not close them. }
         clients:
           type: array
           maxItems: 1000
-          description: Who came in where nobody is asked for credentials.
+          description: The clients that connected to an open port.
           items:
             type: object
             required: [port, name, count]
             properties:
               port: { type: string }
-              name: { type: string, description: "A service, with its namespace before a slash unless that is `default`; for `messaging` a user." }
-              count: { type: integer, description: Instances or connections. }
+              name: { type: string, description: "A service name, prefixed with its namespace and a slash unless the namespace is `default`. For `messaging`, a user name." }
+              count: { type: integer, description: Number of instances or connections. }
     Session:
       type: object
       required: [user, role, namespaces, users, session]
       properties:
-        user: { type: string, description: Empty for somebody who sent no credentials and needed none. }
+        user: { type: string, description: Empty if the caller sent no credentials and none were required. }
         role: { $ref: "#/components/schemas/Role" }
         namespaces: { $ref: "#/components/schemas/Namespaces" }
-        users: { type: boolean, description: Whether there are users. }
-        session: { type: boolean, description: Whether the request came with the cookie of a session. }
+        users: { type: boolean, description: Whether any users exist. }
+        session: { type: boolean, description: Whether the request was authenticated by a session cookie. }
     User:
       type: object
       required: [name, role, namespaces, tokens, createdMs, changedMs]
@@ -3298,14 +3299,14 @@ components:
         name: { type: string }
         role: { $ref: "#/components/schemas/Role" }
         namespaces: { $ref: "#/components/schemas/Namespaces" }
-        tokens: { type: array, items: { type: string }, description: Labels. }
+        tokens: { type: array, items: { type: string }, description: The token labels. }
         createdMs: { type: integer }
-        changedMs: { type: integer, description: "Last change of role, password or namespaces." }
+        changedMs: { type: integer, description: "Time of the last change to the role, password or namespaces." }
     Namespaces:
       type: array
       maxItems: 32
       items: { type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$" }
-      description: "The namespaces that the user is bound to; none: it reaches all."
+      description: The namespaces that the user is bound to. If empty, the user can access all namespaces.
     Namespace:
       type: object
       required: [namespace, services, instances]
@@ -3326,14 +3327,14 @@ components:
       type: object
       required: [who, namespace, service, zones, labels, revision, presentRevision, behindMs]
       properties:
-        who: { type: string, description: "What the client says of itself, or its id." }
+        who: { type: string, description: "The description that the client reported, or its id." }
         namespace: { type: string }
         service: { type: string }
-        zones: { type: array, items: { type: string }, description: "Of its selector; none: all." }
+        zones: { type: array, items: { type: string }, description: The zones of the subscriber's selector; empty for all zones. }
         labels: { $ref: "#/components/schemas/Texts" }
-        revision: { type: integer, description: What it was told last; 0 if nothing yet. }
-        presentRevision: { type: integer, description: What there is for its selector. }
-        behindMs: { type: integer, description: For how long it has not been told what there is; 0 if it has. }
+        revision: { type: integer, description: The last revision sent to the subscriber; 0 if none has been sent. }
+        presentRevision: { type: integer, description: The current revision for the subscriber's selector. }
+        behindMs: { type: integer, description: How long the subscriber has been lagging; 0 if it is up to date. }
     Registration:
       type: object
       additionalProperties: false
@@ -3341,15 +3342,15 @@ components:
       properties:
         host: { type: string, maxLength: 256 }
         ip: { type: string, maxLength: 256, description: "Default: the host." }
-        port: { type: integer, minimum: 0, maximum: 65535, description: "Plain port; 0 or absent: none. It or securePort is needed." }
-        securePort: { type: integer, minimum: 0, maximum: 65535, description: TLS port. }
-        vip: { type: string, maxLength: 1024, description: "Virtual addresses, joined by commas. Default: the service." }
-        secureVip: { type: string, maxLength: 1024, description: "As vip, for TLS." }
+        port: { type: integer, minimum: 0, maximum: 65535, description: The plaintext port; 0 or absent for none. Either `port` or `securePort` is required. }
+        securePort: { type: integer, minimum: 0, maximum: 65535, description: The TLS port. }
+        vip: { type: string, maxLength: 1024, description: "Comma-separated virtual addresses. Default: the service name." }
+        secureVip: { type: string, maxLength: 1024, description: The equivalent of `vip` for TLS. }
         zone: { type: string, maxLength: 256 }
         weight: { type: integer, minimum: 0, maximum: 10000, default: 100 }
         status: { $ref: "#/components/schemas/Status" }
         leaseDurationMs: { type: integer, minimum: 100, maximum: 86400000, default: 86400000 }
-        leaseIntervalMs: { type: integer, minimum: 100, maximum: 3600000, description: "Expected time between beats; at most the duration. Default: as long as may be." }
+        leaseIntervalMs: { type: integer, minimum: 100, maximum: 3600000, description: "Expected heartbeat interval; at most the lease duration. Default: the maximum allowed." }
         metadata: { $ref: "#/components/schemas/Texts" }
         labels: { $ref: "#/components/schemas/Texts" }
         attributes: { $ref: "#/components/schemas/Texts" }
@@ -3366,37 +3367,37 @@ components:
         instanceId: { type: string }
         status: { $ref: "#/components/schemas/Status" }
         declared: { $ref: "#/components/schemas/Status" }
-        override: { type: string, description: An operator's status, or empty. }
+        override: { type: string, description: The status override; empty if there is none. }
         host: { type: string }
         ip: { type: string }
-        port: { type: integer, description: 0 if it is not open. }
-        securePort: { type: integer, description: 0 if it is not open. }
+        port: { type: integer, description: 0 if the port is disabled. }
+        securePort: { type: integer, description: 0 if the port is disabled. }
         zone: { type: string }
-        weight: { type: integer, description: "What is in effect: the operator's, or the owner's." }
-        ownWeight: { type: integer, description: "The owner's." }
+        weight: { type: integer, description: "The effective weight: the override if there is one, otherwise the registered weight." }
+        ownWeight: { type: integer, description: The weight that the instance registered with. }
         metadata: { $ref: "#/components/schemas/Texts" }
         leaseIntervalMs: { type: integer }
         leaseDurationMs: { type: integer }
         registeredMs: { type: integer }
         changedMs: { type: integer }
         revision: { type: integer }
-        lastBeatAgeMs: { type: integer, description: These four only where the lease is known. }
+        lastBeatAgeMs: { type: integer, description: "Present only where the lease is known, as are `leaseLeftMs`, `held` and `beats`." }
         leaseLeftMs: { type: integer }
-        held: { type: string, description: Why its eviction is held, or empty. }
+        held: { type: string, description: Why the instance's eviction is suspended; empty if it is not. }
         beats: { type: integer }
     History:
       type: object
       required: [nowMs, stepMs, atMs, series, events]
       properties:
-        nowMs: { type: integer, description: The node's time. }
+        nowMs: { type: integer, description: The node's current time. }
         stepMs: { type: integer }
         atMs:
           type: array
-          description: When each step began, rising. Steps at which the node did not run are absent.
+          description: The start time of each step, in ascending order. Steps during which the node was not running are omitted.
           items: { type: integer }
         series:
           type: object
-          description: For each figure a list as long as `atMs`; null where it is not known. Of a minute, rates are means and levels are the worst moment.
+          description: For each metric, an array of the same length as `atMs`, with null for unknown values. In one-minute steps, rates are averages and gauges are the worst value.
           additionalProperties: { type: array, items: { type: [number, "null"] } }
         events:
           type: array
@@ -3406,7 +3407,7 @@ components:
             required: [atMs, kind, text]
             properties:
               atMs: { type: integer }
-              kind: { type: string, description: "NODE, ALARM, RAFT_GROUP, REGISTRY or PROTECTION; more may come." }
+              kind: { type: string, description: "NODE, ALARM, RAFT_GROUP, REGISTRY or PROTECTION. More values may be added." }
               text: { type: string }
     Overview:
       type: object
@@ -3414,12 +3415,12 @@ components:
       properties:
         node: { type: string }
         version: { type: string }
-        commit: { type: string, description: "What it was built from, seven digits; + behind them: with changes." }
+        commit: { type: string, description: The seven-character id of the commit that was built. A trailing + means that there were uncommitted changes. }
         uptimeMs: { type: integer }
         addresses: { type: object, additionalProperties: { type: string } }
         health:
           type: object
-          description: Whether the node is well, and if not why and what to do.
+          description: Whether the node is healthy and, if not, the problems with advice.
           required: [state, problems]
           properties:
             state: { type: string, enum: [HEALTHY, DEGRADED, NOT_SERVING] }
@@ -3432,10 +3433,10 @@ components:
                   code: { type: string }
                   problem: { type: string }
                   advice: { type: string }
-            notes: { type: array, items: { type: string }, description: What is worth a look though the node is well. }
+            notes: { type: array, items: { type: string }, description: Observations that deserve attention although the node is healthy. }
         memory: { type: object }
         journal: { type: object }
         groups: { type: array, items: { type: object } }
         registry: { type: object }
-        messaging: { type: object, description: Not for those who sent no credentials where there are users. }
-        access: { type: object, additionalProperties: { type: string }, description: "As `openTo` of `/api/v1/access`." }
+        messaging: { type: object, description: Omitted if users exist and the caller sent no credentials. }
+        access: { type: object, additionalProperties: { type: string }, description: The same as `openTo` in `/api/v1/access`. }
