@@ -16,8 +16,8 @@
     </license>
   </licenses>
 
-  <!-- A module compiles against its dependencies only: this list is the order of the house,
-       an arrow may point up this list, never down. -->
+  <!-- Listed in layer order. A module may depend only on modules above it in this list, and compiles
+       only against its dependencies. -->
   <modules>
     <module>common</module>
     <module>platform</module>
@@ -86,7 +86,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
-    <!-- The version catalogue. Every version of the project stands here and nowhere else. -->
+    <!-- The version catalog. All versions are defined here and nowhere else. -->
     <agrona.version>2.6.0</agrona.version>
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -94,18 +94,18 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <errorprone.version>2.50.0</errorprone.version>
-    <!-- Warnings fail nothing and slow the compiler down. Set this to nothing to see them. -->
+    <!-- Warnings do not fail the build, and they slow down the compiler. Set this property to an empty value to see them. -->
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
     <google-java-format.version>1.36.0</google-java-format.version>
     <grpc.version>1.85.0</grpc.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>3.1.5</jackson.version>
-    <!-- What Vert.x, Kafka and stock clients bring along; none of our code uses it. -->
+    <!-- A transitive dependency of Vert.x, Kafka and stock clients. Mainstay's code does not use it. -->
     <jackson2.version>2.21.7</jackson2.version>
     <jline.version>4.5.0</jline.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>6.1.3</junit.version>
-    <!-- An internal API of Kafka: pinned, upgraded deliberately with the simulation as judge. -->
+    <!-- Pinned, because Mainstay uses an internal Kafka API. Verify each upgrade with the simulation. -->
     <kafka.version>4.4.0</kafka.version>
     <yammer-metrics.version>2.2.0</yammer-metrics.version>
     <logback.version>1.5.38</logback.version>
@@ -119,13 +119,13 @@
     <password4j.version>1.8.4</password4j.version>
     <picocli.version>4.7.7</picocli.version>
     <protobuf.version>4.36.2</protobuf.version>
-    <!-- The version that Kafka's group coordinator brings. -->
+    <!-- The version that Kafka's group coordinator depends on. -->
     <re2j.version>1.8</re2j.version>
     <selenium.version>4.52.0</selenium.version>
     <slf4j.version>2.0.18</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <vertx.version>5.2.0</vertx.version>
-    <!-- Peers and stock clients, used by tests, benches and examples only. Newer trains are not complete on Maven Central. -->
+    <!-- Reference servers and stock clients, used only by tests, benchmarks and examples. Newer release trains are incomplete on Maven Central. -->
     <kafka-older.version>3.9.1</kafka-older.version>
     <zookeeper-of-kafka.version>3.8.4</zookeeper-of-kafka.version>
     <spring-boot.version>4.0.9</spring-boot.version>
@@ -134,7 +134,7 @@
     <spring-cloud-older.version>2024.0.1</spring-cloud-older.version>
     <reactor-netty.version>1.3.6</reactor-netty.version>
     <spring-framework.version>7.0.8</spring-framework.version>
-    <!-- The newest with its configuration: that of the train's is not published. -->
+    <!-- The newest version whose config module is published. That of the release train's version is not. -->
     <spring-cloud-zookeeper.version>5.0.1</spring-cloud-zookeeper.version>
     <spring-cloud-netflix.version>5.0.2</spring-cloud-netflix.version>
     <eureka.version>2.0.6</eureka.version>
@@ -142,16 +142,16 @@
     <h2.version>2.3.232</h2.version>
     <postgresql.version>42.7.15</postgresql.version>
     <mariadb-client.version>3.5.6</mariadb-client.version>
-    <!-- In XA mode Seata looks for a class of MariaDB's driver that later versions do not have. -->
+    <!-- In XA mode, Seata loads a class that later versions of the MariaDB driver do not have. -->
     <mariadb-client-older.version>2.7.12</mariadb-client-older.version>
     <dtm-client.version>2.1.5</dtm-client.version>
     <dubbo.version>3.3.5</dubbo.version>
     <seata.version>2.5.0</seata.version>
     <xz.version>1.12</xz.version>
-    <!-- For Seata's compressors: the versions that Kafka's library brings. -->
+    <!-- For Seata's compressors: the versions that Kafka's library depends on. -->
     <lz4.version>1.11.2</lz4.version>
     <zstd.version>1.5.7-17</zstd.version>
-    <!-- The clients that the lines of Spring Boot bring, not the one of our tests. -->
+    <!-- The client versions of the two Spring Boot release lines. Mainstay's own tests use another version. -->
     <spring-amqp-client.version>5.27.1</spring-amqp-client.version>
     <spring-amqp-client-older.version>5.22.0</spring-amqp-client-older.version>
     <perf-test.version>2.22.1</perf-test.version>
@@ -159,7 +159,7 @@
     <zookeeper.version>3.9.4</zookeeper.version>
     <rabbitmq-http-client.version>5.4.0</rabbitmq-http-client.version>
     <curator.version>5.9.0</curator.version>
-    <!-- What a ZooKeeper server needs beside its own jar. -->
+    <!-- Runtime dependencies of the ZooKeeper server. -->
     <dropwizard-metrics.version>4.1.12.1</dropwizard-metrics.version>
     <snappy.version>1.1.10.5</snappy.version>
     <!-- Plugins. -->
@@ -176,12 +176,12 @@
     <resources.plugin.version>3.4.0</resources.plugin.version>
     <spotless.plugin.version>3.11.0</spotless.plugin.version>
     <surefire.plugin.version>3.5.5</surefire.plugin.version>
-    <!-- How many JVMs share the test classes of a module; more where tests mostly wait. -->
+    <!-- Number of JVMs that run a module's test classes. Modules whose tests mostly wait set it higher. -->
     <test.forks>1</test.forks>
     <test.timeout>20m</test.timeout>
-    <!-- True for those who want to run the program only. -->
+    <!-- Set to true to build the program without compiling the tests. -->
     <tests.compile.skip>false</tests.compile.skip>
-    <!-- What a test JVM gets; a module may replace it. -->
+    <!-- Flags for test JVMs. A module can override them. -->
     <!-- Most tests end before C2 pays off. Long runs, and modules with many simulations, turn it on. -->
     <test.jvm.tiers>-XX:TieredStopAtLevel=1</test.jvm.tiers>
     <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=128m --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</test.jvm.args>
@@ -265,7 +265,7 @@
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
-      <!-- gRPC and protobuf bring several versions of it. -->
+      <!-- gRPC and protobuf depend on different versions of this. -->
       <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${errorprone.version}</version></dependency>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency>
@@ -294,7 +294,7 @@
       <dependency><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><version>${zookeeper.version}</version></dependency>
       <dependency><groupId>com.rabbitmq</groupId><artifactId>http-client</artifactId><version>${rabbitmq-http-client.version}</version></dependency>
       <dependency><groupId>org.apache.curator</groupId><artifactId>curator-x-discovery</artifactId><version>${curator.version}</version></dependency>
-      <!-- Their makers' tests, which run against a node. -->
+      <!-- The upstream test suites, which run against a node. -->
       <dependency><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><version>${zookeeper.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>org.apache.curator</groupId><artifactId>curator-test</artifactId><version>${curator.version}</version></dependency>
       <dependency><groupId>org.apache.curator</groupId><artifactId>curator-client</artifactId><version>${curator.version}</version><type>test-jar</type></dependency>
@@ -312,7 +312,7 @@
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>com.yammer.metrics</groupId><artifactId>metrics-core</artifactId><version>${yammer-metrics.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server-common</artifactId><version>${kafka.version}</version></dependency>
-      <!-- Kafka's own metadata is not read, and nothing prints its messages as JSON. -->
+      <!-- Not needed: Mainstay neither reads Kafka's metadata nor prints Kafka messages as JSON. -->
       <dependency>
         <groupId>org.apache.kafka</groupId><artifactId>kafka-group-coordinator</artifactId><version>${kafka.version}</version>
         <exclusions>
@@ -342,7 +342,7 @@
   </dependencyManagement>
 
   <dependencies>
-    <!-- Nullness marks for every module. -->
+    <!-- Nullness annotations for all modules. -->
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
@@ -381,10 +381,10 @@
           <configuration>
             <argLine>${test.jvm.args} ${test.jvm.tiers} -Dmainstay.patience=4</argLine>
             <forkCount>${test.forks}</forkCount>
-            <!-- With two JVMs the order counts: the longest classes must not come last. -->
+            <!-- With two JVMs the order matters: the slowest classes must not run last. -->
             <runOrder>reversealphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
-            <!-- A test that waits for ever says where, before whoever runs it gives up. -->
+            <!-- A hanging test times out and reports where it is stuck, before the whole run is aborted. -->
             <properties>
               <configurationParameters>junit.jupiter.execution.timeout.default = ${test.timeout}</configurationParameters>
             </properties>
@@ -414,7 +414,7 @@
               <goals><goal>enforce</goal></goals>
               <configuration>
                 <rules>
-                  <requireJavaVersion><version>[25,)</version><message>Mainstay is built with JDK 25; use ./mainstay, which finds it.</message></requireJavaVersion>
+                  <requireJavaVersion><version>[25,)</version><message>Building Mainstay requires JDK 25. Use ./mainstay, which finds or installs it.</message></requireJavaVersion>
                   <bannedDependencies>
                     <excludes>
                       <exclude>org.lz4:lz4-java</exclude>
@@ -424,7 +424,7 @@
                       <exclude>net.jqwik:*</exclude>
                       <exclude>org.mockito:*</exclude>
                     </excludes>
-                    <!-- Curator's own tests, which judge a node, need it; ours do not. -->
+                    <!-- Needed only by Curator's test suite, which runs against a node. -->
                     <includes><include>org.mockito:mockito-core:4.9.0:jar:test</include></includes>
                   </bannedDependencies>
                   <dependencyConvergence/>
@@ -438,7 +438,7 @@
   </build>
 
   <profiles>
-    <!-- Programs that only long tests run. -->
+    <!-- Fixtures that only the long tests use. -->
     <profile>
       <id>long</id>
       <activation><property><name>mainstay.long</name><value>true</value></property></activation>
@@ -451,7 +451,7 @@
         <module>it/fixtures/seata-older</module>
       </modules>
     </profile>
-    <!-- The full check: layout, common mistakes, nullness, dependencies. `./mainstay test` turns it on. -->
+    <!-- All static checks: formatting, Error Prone, nullness and dependency rules. `./mainstay test` enables this profile. -->
     <profile>
       <id>full</id>
       <build>

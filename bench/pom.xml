@@ -10,14 +10,14 @@
     <relativePath>..</relativePath>
   </parent>
   <artifactId>mainstay-bench</artifactId>
-  <name>Mainstay: bench</name>
+  <name>Mainstay: benchmarks</name>
   <dependencies>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-platform</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-kernel</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-protocol</artifactId></dependency>
     <dependency>
       <groupId>io.mainstay</groupId><artifactId>mainstay-client</artifactId>
-      <!-- For its ids; Curator brings a Guava. -->
+      <!-- Used only for id generation. Curator already provides Guava. -->
       <exclusions><exclusion><groupId>com.google.guava</groupId><artifactId>guava</artifactId></exclusion></exclusions>
     </dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-common</artifactId></dependency>

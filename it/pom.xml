@@ -10,7 +10,7 @@
     <relativePath>..</relativePath>
   </parent>
   <artifactId>mainstay-it</artifactId>
-  <name>Mainstay: tests with real processes and stock clients</name>
+  <name>Mainstay: integration tests with real processes and stock clients</name>
   <properties>
     <!-- Two JVMs per core: these tests wait about half of the time. -->
     <test.forks>4</test.forks>
@@ -24,10 +24,10 @@
     <dependency><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.curator</groupId><artifactId>curator-x-discovery</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><scope>test</scope></dependency>
-    <!-- Netflix's own client of Eureka. -->
+    <!-- The Netflix Eureka client. -->
     <dependency><groupId>com.netflix.eureka</groupId><artifactId>eureka-client</artifactId><version>${eureka.version}</version><scope>test</scope></dependency>
     <dependency><groupId>com.netflix.eureka</groupId><artifactId>eureka-client-jersey3</artifactId><version>${eureka.version}</version><scope>test</scope></dependency>
-    <!-- The tests of ZooKeeper and Curator, and what these need. -->
+    <!-- The ZooKeeper and Curator test suites, and their dependencies. -->
     <dependency><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.apache.curator</groupId><artifactId>curator-test</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.curator</groupId><artifactId>curator-client</artifactId><type>test-jar</type><scope>test</scope></dependency>
@@ -41,11 +41,11 @@
     <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><scope>test</scope></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
-    <!-- Curator reads schemas with it. -->
+    <!-- Curator needs this to parse schemas. -->
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId><scope>test</scope></dependency>
-    <!-- What the collector of a test reads. -->
+    <!-- The OTLP messages that the test collector parses. -->
     <dependency><groupId>io.opentelemetry.proto</groupId><artifactId>opentelemetry-proto</artifactId><scope>test</scope></dependency>
-    <!-- For the order of the build only: they run in JVMs of their own, from their build folders. -->
+    <!-- These only enforce the build order. They run in separate JVMs, from their build directories. -->
     <dependency>
       <groupId>io.mainstay</groupId><artifactId>mainstay-demo</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -143,7 +143,7 @@
     </plugins>
   </build>
   <profiles>
-    <!-- Kafka's brokers, and Apache Qpid Broker-J for QpidDifferentialTest: a folder of its own, since it runs in a process with another Java. -->
+    <!-- Kafka brokers, and Apache Qpid Broker-J for QpidDifferentialTest. Qpid has its own directory, because it runs in a separate process on another JDK. -->
     <profile>
       <id>long</id>
       <activation><property><name>mainstay.long</name><value>true</value></property></activation>

@@ -12,7 +12,7 @@
   <artifactId>mainstay-kernel</artifactId>
   <name>Mainstay: kernel</name>
   <properties>
-    <!-- Simulations run four times as fast with C2. One JVM compiles their code only once. -->
+    <!-- Simulations run four times as fast with C2. A single JVM avoids compiling their code repeatedly. -->
     <test.jvm.tiers>-XX:+TieredCompilation</test.jvm.tiers>
   </properties>
   <dependencies>
@@ -24,7 +24,7 @@
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-base</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>
-    <!-- Where this library does not load, NIO is used. -->
+    <!-- Falls back to NIO if this native library cannot be loaded. -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId></dependency>
@@ -37,7 +37,7 @@
   </dependencies>
   <build>
     <plugins>
-      <!-- The simulation, for the machines of the domains. -->
+      <!-- Provides the simulation framework to the state machine tests of the domains. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions><execution><id>simulation</id><goals><goal>test-jar</goal></goals></execution></executions>

@@ -10,12 +10,12 @@
     <relativePath>..</relativePath>
   </parent>
   <artifactId>mainstay-packaging</artifactId>
-  <name>Mainstay: packages</name>
+  <name>Mainstay: packaging</name>
   <dependencies>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-common</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-cli</artifactId></dependency>
     <dependency><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId></dependency>
-    <!-- For the order of the build, as what is packaged is taken from its build folder. -->
+    <!-- Enforces the build order, because the packaged files are taken from that module's build directory. -->
     <dependency>
       <groupId>io.mainstay</groupId><artifactId>mainstay-server</artifactId><version>${project.version}</version><type>pom</type><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>

@@ -12,9 +12,9 @@
   <artifactId>mainstay-server</artifactId>
   <name>Mainstay: server</name>
   <properties>
-    <!-- Few modules build beside this one. -->
+    <!-- Few other modules build in parallel with this one. -->
     <test.forks>2</test.forks>
-    <!-- What `mainstay version` says of sources without git. -->
+    <!-- The values that `mainstay version` reports for a build outside a git checkout. -->
     <build.commit.id.abbrev>unknown</build.commit.id.abbrev>
     <build.dirty>false</build.dirty>
   </properties>
@@ -50,7 +50,7 @@
     <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId></dependency>
     <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-api</artifactId></dependency>
     <dependency><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-sdk</artifactId></dependency>
-    <!-- With the HTTP client of the JDK in place of OkHttp. -->
+    <!-- Uses the JDK's HTTP client instead of OkHttp. -->
     <dependency>
       <groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-otlp</artifactId>
       <exclusions><exclusion><groupId>io.opentelemetry</groupId><artifactId>opentelemetry-exporter-sender-okhttp</artifactId></exclusion></exclusions>

@@ -3,13 +3,13 @@
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <!-- No parent: what the root manages (Netty, Jackson, ...) must not reach who imports this. -->
+  <!-- No parent, so that the root's managed versions (Netty, Jackson, ...) do not leak into importing projects. -->
   <groupId>io.mainstay</groupId>
   <artifactId>mainstay-bom</artifactId>
   <version>0.3.0</version>
   <packaging>pom</packaging>
   <name>Mainstay: bill of materials</name>
-  <description>Versions of what an application may put on its class path.</description>
+  <description>Versions of the Mainstay artifacts that applications can depend on.</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>

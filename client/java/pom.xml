@@ -12,14 +12,14 @@
   <artifactId>mainstay-client</artifactId>
   <name>Mainstay: Java client</name>
   <properties>
-    <!-- Applications of Spring's present lines still run on it. -->
+    <!-- Current Spring release lines still support this Java version. -->
     <maven.compiler.release>17</maven.compiler.release>
   </properties>
   <dependencies>
-    <!-- Relocated into the jar, so that an application's own protobuf does not meet it. -->
+    <!-- Relocated into the jar, to avoid conflicts with the application's protobuf version. -->
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-protocol</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-api</artifactId></dependency>
-    <!-- Brings its own Netty under another name. -->
+    <!-- Includes its own shaded Netty. -->
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
   </dependencies>

@@ -12,7 +12,7 @@
   <artifactId>mainstay-protocol</artifactId>
   <name>Mainstay: streaming protocol</name>
   <properties>
-    <!-- Applications of Spring's present lines still run on it. -->
+    <!-- Current Spring release lines still support this Java version. -->
     <maven.compiler.release>17</maven.compiler.release>
   </properties>
   <dependencies>
@@ -35,7 +35,7 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <!-- Nothing here is written by hand. -->
+          <!-- This module contains only generated code. -->
           <compilerArgs combine.self="override"/>
           <showWarnings>false</showWarnings>
         </configuration>

@@ -13,14 +13,14 @@
   <name>Mainstay: starter for Spring Boot 4</name>
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- Spring's tree is as its makers publish it. -->
+    <!-- Use Spring's dependency tree as published. -->
     <enforcer.skip>true</enforcer.skip>
   </properties>
   <dependencyManagement>
     <dependencies>
       <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-dependencies</artifactId><version>${spring-boot.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-dependencies</artifactId><version>${spring-cloud.version}</version><type>pom</type><scope>import</scope></dependency>
-      <!-- Its other half comes managed from the root. -->
+      <!-- Must match logback-classic, whose version the root POM manages. -->
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-core</artifactId><version>${logback.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
@@ -31,7 +31,7 @@
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-actuator</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-webmvc</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-test</artifactId><scope>test</scope></dependency>
-    <!-- Spring Cloud's sign that an application is reactive. -->
+    <!-- Spring Cloud detects a reactive application by this dependency. -->
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-webflux</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

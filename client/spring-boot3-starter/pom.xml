@@ -13,14 +13,14 @@
   <name>Mainstay: starter for Spring Boot 3</name>
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- Spring's tree is as its makers publish it. -->
+    <!-- Use Spring's dependency tree as published. -->
     <enforcer.skip>true</enforcer.skip>
   </properties>
   <dependencyManagement>
     <dependencies>
       <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-dependencies</artifactId><version>${spring-boot-older.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-dependencies</artifactId><version>${spring-cloud-older.version}</version><type>pom</type><scope>import</scope></dependency>
-      <!-- Its other half comes managed from the root. -->
+      <!-- Must match logback-classic, whose version the root POM manages. -->
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-core</artifactId><version>${logback.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
@@ -31,11 +31,11 @@
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-actuator</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-web</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-test</artifactId><scope>test</scope></dependency>
-    <!-- Spring Cloud's sign that an application is reactive. -->
+    <!-- Spring Cloud detects a reactive application by this dependency. -->
     <dependency><groupId>org.springframework</groupId><artifactId>spring-webflux</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
-    <!-- The same tests, against this line. -->
+    <!-- Runs the same tests against this Spring release line. -->
     <testSourceDirectory>../spring-boot-starter/src/test/java</testSourceDirectory>
   </build>
 </project>

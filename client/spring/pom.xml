@@ -10,23 +10,23 @@
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>mainstay-spring</artifactId>
-  <name>Mainstay: what the Spring Boot starters share</name>
+  <name>Mainstay: shared code of the Spring Boot starters</name>
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- Spring's tree is as its makers publish it. -->
+    <!-- Use Spring's dependency tree as published. -->
     <enforcer.skip>true</enforcer.skip>
   </properties>
   <dependencyManagement>
     <dependencies>
       <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-dependencies</artifactId><version>${spring-boot-older.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-dependencies</artifactId><version>${spring-cloud-older.version}</version><type>pom</type><scope>import</scope></dependency>
-      <!-- Its other half comes managed from the root. -->
+      <!-- Must match logback-classic, whose version the root POM manages. -->
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-core</artifactId><version>${logback.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
   <dependencies>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-client</artifactId></dependency>
-    <!-- The starter of a line brings that line's own; this code may use only what is the same in all. -->
+    <!-- Each starter supplies the versions of its Spring release line. This module may use only APIs common to all lines. -->
     <dependency><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-starter</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-starter-loadbalancer</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-actuator</artifactId><optional>true</optional></dependency>
@@ -44,7 +44,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <annotationProcessorPaths>
-            <!-- Writes the metadata that editors complete properties with. -->
+            <!-- Generates the configuration metadata for property completion in IDEs. -->
             <path><groupId>org.springframework.boot</groupId><artifactId>spring-boot-configuration-processor</artifactId><version>${spring-boot-older.version}</version></path>
           </annotationProcessorPaths>
         </configuration>

@@ -13,14 +13,14 @@
   <name>Mainstay: transactions for Spring Boot</name>
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- Spring's tree is as its makers publish it. -->
+    <!-- Use Spring's dependency tree as published. -->
     <enforcer.skip>true</enforcer.skip>
   </properties>
   <dependencyManagement>
     <dependencies>
-      <!-- The older line: only what is the same in both may be used. -->
+      <!-- Compiled against the older Spring release line. Use only APIs common to both lines. -->
       <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-dependencies</artifactId><version>${spring-boot-older.version}</version><type>pom</type><scope>import</scope></dependency>
-      <!-- Its other half comes managed from the root. -->
+      <!-- Must match logback-classic, whose version the root POM manages. -->
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-core</artifactId><version>${logback.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
@@ -42,7 +42,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <annotationProcessorPaths>
-            <!-- Writes the metadata that editors complete properties with. -->
+            <!-- Generates the configuration metadata for property completion in IDEs. -->
             <path><groupId>org.springframework.boot</groupId><artifactId>spring-boot-configuration-processor</artifactId><version>${spring-boot-older.version}</version></path>
           </annotationProcessorPaths>
         </configuration>

@@ -10,18 +10,18 @@
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>mainstay-transactions-client</artifactId>
-  <name>Mainstay: transactions for services</name>
+  <name>Mainstay: transaction client</name>
   <properties>
-    <!-- Applications of Spring's present lines still run on it. -->
+    <!-- Current Spring release lines still support this Java version. -->
     <maven.compiler.release>17</maven.compiler.release>
   </properties>
   <dependencies>
-    <!-- For who has an outbox. -->
+    <!-- Needed only by applications that use the outbox. -->
     <dependency><groupId>com.rabbitmq</groupId><artifactId>amqp-client</artifactId><optional>true</optional></dependency>
     <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId><scope>test</scope></dependency>
-    <!-- The barrier of dtm's own client, to compare with: nothing but its classes and what those need. -->
+    <!-- The barrier of dtm's client, for differential tests. Only its classes and their dependencies are included. -->
     <dependency>
       <groupId>io.github.dtm-labs</groupId><artifactId>dtmcli-core</artifactId><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>

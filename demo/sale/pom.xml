@@ -10,20 +10,20 @@
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>mainstay-example-sale</artifactId>
-  <name>Mainstay: a flash sale</name>
+  <name>Mainstay: flash sale demo</name>
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- The tree of a foreign application is as its makers publish it. -->
+    <!-- Use the third-party dependency tree as published. -->
     <enforcer.skip>true</enforcer.skip>
     <amqp-client.version>${spring-amqp-client.version}</amqp-client.version>
   </properties>
   <dependencyManagement>
     <dependencies>
-      <!-- Before Boot's own, whose native jars are not on Maven Central. -->
+      <!-- Must precede Spring Boot's BOM, which selects a version whose native jars are not on Maven Central. -->
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-dependencies</artifactId><version>${spring-boot.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-dependencies</artifactId><version>${spring-cloud.version}</version><type>pom</type><scope>import</scope></dependency>
-      <!-- Its other half comes managed from the root. -->
+      <!-- Must match logback-classic, whose version the root POM manages. -->
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-core</artifactId><version>${logback.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
@@ -43,7 +43,7 @@
         <executions>
           <execution>
             <id>program</id>
-            <!-- Early, so that tests of other modules find it without a package phase; a list, since our own modules are no jars yet. -->
+            <!-- Runs early, so that other modules' tests need no package phase. Writes a class path, because Mainstay's modules are not yet jars. -->
             <phase>process-classes</phase>
             <goals><goal>build-classpath</goal></goals>
             <configuration>

@@ -12,7 +12,7 @@
   <artifactId>mainstay-messaging</artifactId>
   <name>Mainstay: messaging</name>
   <properties>
-    <!-- Simulations run four times as fast with C2. One JVM compiles their code only once. -->
+    <!-- Simulations run four times as fast with C2. A single JVM avoids compiling their code repeatedly. -->
     <test.jvm.tiers>-XX:+TieredCompilation</test.jvm.tiers>
   </properties>
   <dependencies>

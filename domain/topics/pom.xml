@@ -15,7 +15,7 @@
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-common</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-platform</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-kernel</artifactId></dependency>
-    <!-- Streams that show topics. -->
+    <!-- For AMQP streams that expose topics. -->
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-messaging</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-group-coordinator</artifactId></dependency>
@@ -24,7 +24,7 @@
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-server-common</artifactId></dependency>
-    <!-- What a constructor of the coordinator takes. -->
+    <!-- Required by a constructor of Kafka's group coordinator. -->
     <dependency><groupId>com.yammer.metrics</groupId><artifactId>metrics-core</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-kernel</artifactId><type>test-jar</type><scope>test</scope></dependency>

@@ -10,10 +10,10 @@
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>mainstay-example-dtm</artifactId>
-  <name>Mainstay: transfers with dtm's Java client</name>
+  <name>Mainstay: dtm Java client example</name>
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- The tree of a foreign client is as its makers publish it. -->
+    <!-- Use the third-party dependency tree as published. -->
     <enforcer.skip>true</enforcer.skip>
   </properties>
   <dependencies>
@@ -26,7 +26,7 @@
         <executions>
           <execution>
             <id>program</id>
-            <!-- Early, so that tests of other modules find it without a package phase. -->
+            <!-- Runs early, so that other modules' tests need no package phase. -->
             <phase>process-classes</phase>
             <goals><goal>copy-dependencies</goal></goals>
             <configuration>

@@ -10,16 +10,16 @@
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>mainstay-example-seata</artifactId>
-  <name>Mainstay: orders with Seata's starter</name>
+  <name>Mainstay: Seata starter example</name>
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- The tree of a foreign application is as its makers publish it. -->
+    <!-- Use the third-party dependency tree as published. -->
     <enforcer.skip>true</enforcer.skip>
   </properties>
   <dependencyManagement>
     <dependencies>
       <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-dependencies</artifactId><version>${spring-boot-older.version}</version><type>pom</type><scope>import</scope></dependency>
-      <!-- Its other half comes managed from the root. -->
+      <!-- Must match logback-classic, whose version the root POM manages. -->
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-core</artifactId><version>${logback.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
@@ -38,7 +38,7 @@
         <executions>
           <execution>
             <id>program</id>
-            <!-- Early, so that tests of other modules find it without a package phase. -->
+            <!-- Runs early, so that other modules' tests need no package phase. -->
             <phase>process-classes</phase>
             <goals><goal>copy-dependencies</goal></goals>
             <configuration>

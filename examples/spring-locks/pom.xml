@@ -10,10 +10,10 @@
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>mainstay-example-spring-locks</artifactId>
-  <name>Mainstay: locks and a leader with our starter</name>
+  <name>Mainstay: lock and leader election example with the Mainstay starter</name>
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- The tree of a foreign application is as its makers publish it. -->
+    <!-- Use the third-party dependency tree as published. -->
     <enforcer.skip>true</enforcer.skip>
   </properties>
   <dependencyManagement>
@@ -21,7 +21,7 @@
       <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-dependencies</artifactId><version>${spring-boot.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-dependencies</artifactId><version>${spring-cloud.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-bom</artifactId><version>${project.version}</version><type>pom</type><scope>import</scope></dependency>
-      <!-- Its other half comes managed from the root. -->
+      <!-- Must match logback-classic, whose version the root POM manages. -->
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-core</artifactId><version>${logback.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
@@ -36,7 +36,7 @@
         <executions>
           <execution>
             <id>program</id>
-            <!-- Early, so that tests of other modules find it without a package phase; a list, since our own modules are no jars yet. -->
+            <!-- Runs early, so that other modules' tests need no package phase. Writes a class path, because Mainstay's modules are not yet jars. -->
             <phase>process-classes</phase>
             <goals><goal>build-classpath</goal></goals>
             <configuration>

@@ -10,7 +10,7 @@
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>mainstay-head-base</artifactId>
-  <name>Mainstay: what heads share</name>
+  <name>Mainstay: shared code of the heads</name>
   <dependencies>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-common</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-platform</artifactId></dependency>

@@ -24,7 +24,7 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
-    <!-- The judges: Netflix's and Spring's own transports and codecs. -->
+    <!-- Reference implementations for tests: the transports and codecs of Netflix and Spring. -->
     <dependency><groupId>com.netflix.eureka</groupId><artifactId>eureka-client</artifactId><version>${eureka.version}</version><scope>test</scope></dependency>
     <dependency><groupId>com.netflix.eureka</groupId><artifactId>eureka-client-jersey3</artifactId><version>${eureka.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-starter-netflix-eureka-client</artifactId><version>${spring-cloud-netflix.version}</version><scope>test</scope></dependency>

@@ -16,7 +16,7 @@
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-platform</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-registry</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-gateway</artifactId></dependency>
-    <!-- Keeps answers to requests that are sent again. -->
+    <!-- Stores responses for the deduplication of retried requests. -->
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-coordination</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-base</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-tcp</artifactId></dependency>
@@ -28,7 +28,7 @@
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
-    <!-- gRPC's own client and server, through the gateway. -->
+    <!-- The stock gRPC client and server, for tests through the gateway. -->
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -22,7 +22,7 @@
     <dependency><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
-    <!-- RabbitMQ's own client of this API. -->
+    <!-- RabbitMQ's official client for this API. -->
     <dependency><groupId>com.rabbitmq</groupId><artifactId>http-client</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -10,7 +10,7 @@
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>mainstay-head-tcp</artifactId>
-  <name>Mainstay: binary heads</name>
+  <name>Mainstay: TCP server for heads</name>
   <dependencies>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-common</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-platform</artifactId></dependency>
@@ -21,7 +21,7 @@
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>
-    <!-- Where this library does not load, NIO is used. -->
+    <!-- Falls back to NIO if this native library cannot be loaded. -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -10,7 +10,7 @@
     <relativePath>../..</relativePath>
   </parent>
   <artifactId>mainstay-head-web</artifactId>
-  <name>Mainstay: HTTP for heads</name>
+  <name>Mainstay: HTTP server for heads</name>
   <dependencies>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-common</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-platform</artifactId></dependency>
@@ -19,7 +19,7 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
-    <!-- Vert.x falls back to NIO where this library does not load. -->
+    <!-- Vert.x falls back to NIO if this native library cannot be loaded. -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
