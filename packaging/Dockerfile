@@ -1,4 +1,4 @@
-# Needs only the archive that `./mainstay package` makes, beside this file: docker build -t mainstay .
+# Needs only the archive from `./mainstay package`, in the same directory: docker build -t mainstay .
 FROM debian:12-slim
 ADD mainstay-*-linux-*.tar.gz /opt/
 RUN mv /opt/mainstay-* /opt/mainstay \

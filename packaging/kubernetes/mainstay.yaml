@@ -1,13 +1,13 @@
-# Made from the chart in packaging/helm with its defaults; a test holds it up to date. Put a password into the secret first.
+# Generated from the chart in packaging/helm with its default values, and checked by a test. Set a password in the Secret before you apply it.
 apiVersion: v1
 kind: Secret
 metadata:
   name: mainstay-first-user
   labels: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: mainstay}
 stringData:
-  # Of the user admin. Without one the node does not start, since others could reach it.
+  # Password of the user admin. The node is reachable over the network, so it does not start without one.
   password: ""
-  # By which the nodes know each other until they have certificates.
+  # Shared secret with which the nodes authenticate each other until they have certificates.
   cluster: ""
 ---
 apiVersion: v1
@@ -18,7 +18,7 @@ metadata:
 data:
   mainstay.yaml: "log.format: json\n"
 ---
-# What clients connect to.
+# The Service that clients connect to.
 apiVersion: v1
 kind: Service
 metadata:
@@ -40,7 +40,7 @@ spec:
     - {name: management, port: 15672, targetPort: management}
     - {name: metrics, port: 15692, targetPort: metrics}
 ---
-# Names each pod: there the nodes find each other, before they are ready.
+# Headless Service. It gives each pod a DNS name, so that the nodes find each other before they are ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -54,7 +54,7 @@ spec:
     - {name: http, port: 8700, targetPort: http}
     - {name: peer, port: 7000, targetPort: peer}
 ---
-# No more than one node is moved at a time.
+# Evict at most one pod at a time.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -73,7 +73,7 @@ metadata:
 spec:
   serviceName: mainstay-nodes
   replicas: 1
-  # Together: one alone of several is not ready before it has found the others.
+  # Start the pods in parallel, because a cluster node is not ready until it has found the others.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: mainstay}
@@ -104,7 +104,7 @@ spec:
               valueFrom:
                 secretKeyRef: {name: mainstay-first-user, key: password}
             - {name: MAINSTAY_CONFIG, value: /etc/mainstay/mainstay.yaml}
-            # Of the pod's memory, for the heap; buffers may take as much again.
+            # The heap's share of the pod's memory. Direct buffers can use the same amount again.
             - {name: MAINSTAY_JAVA_OPTS, value: "-XX:MaxRAMPercentage=40"}
           ports:
             - {name: http, containerPort: 8700}
@@ -120,7 +120,7 @@ spec:
             - {name: management, containerPort: 15672}
             - {name: metrics, containerPort: 15692}
             - {name: peer, containerPort: 7000}
-          # A start reads the journal first: half an hour is enough for a thousand GB.
+          # Startup reads the journal first. 30 minutes are enough for 1,000 GB.
           startupProbe:
             httpGet: {path: /readyz, port: http}
             periodSeconds: 2

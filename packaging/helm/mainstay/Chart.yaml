@@ -1,6 +1,6 @@
 apiVersion: v2
 name: mainstay
-description: Service registry for Eureka's clients and message queue for RabbitMQ's, as one node or a cluster.
+description: Eureka-compatible service registry and RabbitMQ-compatible message broker, as a single node or a cluster.
 type: application
 version: 0.3.0
 appVersion: 0.3.0

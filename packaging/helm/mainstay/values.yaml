@@ -1,15 +1,15 @@
-# The image that `./mainstay package` makes, in a registry of yours.
+# The image built by `./mainstay package`, pushed to your own registry.
 image: mainstay:0.3.0
-# Password of the first user, admin. It is needed, and taken only when the node has no users yet.
+# Password of the first user, admin. Required, but applied only if the node has no users yet.
 firstUserPassword: ""
-# How many nodes are one cluster: 1, or 3, and any one of them may be lost.
+# Number of nodes: 1, or 3 to tolerate the loss of any one node.
 nodes: 1
-# More than one node need a secret: 'openssl rand -hex 16' makes one.
+# Required for more than one node. Generate it with 'openssl rand -hex 16'.
 clusterSecret: ""
-# Disk of the node; its size cannot shrink.
+# Size of each node's volume. It cannot be reduced later.
 storage: 10Gi
 memory: 1Gi
 cpu: 500m
-# What would stand in mainstay.yaml: docs/reference/configuration.md.
+# The content of mainstay.yaml; see docs/reference/configuration.md.
 config: |
   log.format: json

@@ -4,9 +4,9 @@ metadata:
   name: {{ .Release.Name }}-first-user
   labels: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: {{ .Release.Name }}}
 stringData:
-  # Of the user admin. Without one the node does not start, since others could reach it.
+  # Password of the user admin. The node is reachable over the network, so it does not start without one.
   password: {{ .Values.firstUserPassword | quote }}
-  # By which the nodes know each other until they have certificates.
+  # Shared secret with which the nodes authenticate each other until they have certificates.
   cluster: {{ .Values.clusterSecret | quote }}
 ---
 apiVersion: v1
@@ -17,7 +17,7 @@ metadata:
 data:
   mainstay.yaml: {{ .Values.config | quote }}
 ---
-# What clients connect to.
+# The Service that clients connect to.
 apiVersion: v1
 kind: Service
 metadata:
@@ -39,7 +39,7 @@ spec:
     - {name: management, port: 15672, targetPort: management}
     - {name: metrics, port: 15692, targetPort: metrics}
 ---
-# Names each pod: there the nodes find each other, before they are ready.
+# Headless Service. It gives each pod a DNS name, so that the nodes find each other before they are ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -53,7 +53,7 @@ spec:
     - {name: http, port: 8700, targetPort: http}
     - {name: peer, port: 7000, targetPort: peer}
 ---
-# No more than one node is moved at a time.
+# Evict at most one pod at a time.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -72,7 +72,7 @@ metadata:
 spec:
   serviceName: {{ .Release.Name }}-nodes
   replicas: {{ .Values.nodes }}
-  # Together: one alone of several is not ready before it has found the others.
+  # Start the pods in parallel, because a cluster node is not ready until it has found the others.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app.kubernetes.io/name: mainstay, app.kubernetes.io/instance: {{ .Release.Name }}}
@@ -111,7 +111,7 @@ spec:
               valueFrom:
                 secretKeyRef: {name: {{ .Release.Name }}-first-user, key: password}
             - {name: MAINSTAY_CONFIG, value: /etc/mainstay/mainstay.yaml}
-            # Of the pod's memory, for the heap; buffers may take as much again.
+            # The heap's share of the pod's memory. Direct buffers can use the same amount again.
             - {name: MAINSTAY_JAVA_OPTS, value: "-XX:MaxRAMPercentage=40"}
           ports:
             - {name: http, containerPort: 8700}
@@ -127,7 +127,7 @@ spec:
             - {name: management, containerPort: 15672}
             - {name: metrics, containerPort: 15692}
             - {name: peer, containerPort: 7000}
-          # A start reads the journal first: half an hour is enough for a thousand GB.
+          # Startup reads the journal first. 30 minutes are enough for 1,000 GB.
           startupProbe:
             httpGet: {path: /readyz, port: http}
             periodSeconds: 2

@@ -35,7 +35,7 @@ class ChartTest {
                     "\\{\\{- if gt \\(int \\.Values\\.nodes\\) 1 }}.*?\\{\\{- end }}\n",
                     Pattern.DOTALL);
     private static final String HEADER =
-            "# Made from the chart in packaging/helm with its defaults; a test holds it up to date. Put a password into the secret first.\n";
+            "# Generated from the chart in packaging/helm with its default values, and checked by a test. Set a password in the Secret before you apply it.\n";
 
     private static Map<?, ?> yaml(Path file) throws IOException {
         return (Map<?, ?>)

@@ -92,6 +92,6 @@ class LauncherTest {
         assertThat(launchedCommand(program, "z")).contains("-XX:+UseZGC");
         assertThat(launchedCommand(program, "epsilon"))
                 .isEqualTo(
-                        "mainstay: MAINSTAY_COLLECTOR is 'epsilon', and auto, serial, g1 and z are allowed.\n");
+                        "mainstay: invalid MAINSTAY_COLLECTOR 'epsilon' (allowed: auto, serial, g1, z)\n");
     }
 }
