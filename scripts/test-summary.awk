@@ -52,7 +52,7 @@ END {
     if (suites == 0) print "  no test ran"
 
     while (lint != "" && (getline line < lint) > 0) if (sub(/^Skipped: /, "", line)) skipped[++skips] = line
-    print "\nSkipped for lack of a tool or another precondition:"
+    print "\nSkipped because a tool or another precondition is missing:"
     for (i = 1; i <= skips; i++) print "  " skipped[i]
     if (skips == 0) print "  nothing"
     if (long_only > 0) print "\n" long_only " more tests run only with --long."

@@ -6,7 +6,8 @@ tools=${build:?}/tools
 jdk_directories="/usr/lib/jvm /usr/java /opt/java"
 maven_version=3.9.11
 
-# Mirrors may replace these. A node rejects MAINSTAY_ variables that are not settings, so they are unset.
+# These URLs can be overridden to use a mirror. The variables are then unset, because a node rejects
+# MAINSTAY_ variables that are not settings.
 adoptium_url=${MAINSTAY_ADOPTIUM_URL:-https://api.adoptium.net}
 apache_url=${MAINSTAY_APACHE_URL:-https://archive.apache.org/dist}
 unset MAINSTAY_ADOPTIUM_URL MAINSTAY_APACHE_URL
@@ -60,17 +61,17 @@ find_jdk() {
         return
     fi
     install_from_conda "JDK 25" conda-jdk openjdk=25 || download_jdk
-    use_installed_jdk || fail "what was installed in $tools is not a JDK 25: install one and set JAVA_HOME"
+    use_installed_jdk || fail "the installation in $tools is not a JDK 25: install one and set JAVA_HOME"
     say "using the JDK in $JAVA_HOME"
 }
 
-# Sets JAVA_HOME to a JDK 25 whose jlink can make a runtime, which that of conda-forge cannot.
+# Sets JAVA_HOME to a JDK 25 whose jlink can create a runtime image. The conda-forge JDK cannot.
 find_jdk_for_packages() {
     if use_system_jdk || use_downloaded_jdk; then
         return
     fi
     download_jdk
-    use_downloaded_jdk || fail "what was installed in $tools is not a JDK 25: install one and set JAVA_HOME"
+    use_downloaded_jdk || fail "the installation in $tools is not a JDK 25: install one and set JAVA_HOME"
 }
 
 use_installed_maven() {
@@ -87,9 +88,9 @@ need_maven() {
     if has_command mvn || use_installed_maven; then
         return
     fi
-    # Its only dependency is a JDK, which find_jdk provides.
+    # Maven's only dependency is a JDK, which find_jdk provides.
     install_from_conda Maven conda-maven --no-deps maven=3 || download_maven
-    use_installed_maven || fail "what was installed in $tools is not Maven: install it and put mvn on the PATH"
+    use_installed_maven || fail "the installation in $tools is not Maven: install it and put mvn on the PATH"
     say "using $(command -v mvn)"
 }
 
@@ -101,7 +102,7 @@ install_from_conda() {
     conda=$(command -v micromamba || command -v conda) || return 1
     say "$title not found: installing it from conda-forge in $prefix (log: $prefix.log)"
     mkdir -p "$tools"
-    # An environment cannot be moved, so a marker shows that it is complete.
+    # A conda environment cannot be moved into place, so a marker file shows that it is complete.
     rm -rf "$prefix"
     if CONDA_PKGS_DIRS=$prefix.cache "$conda" create -y -q -p "$prefix" --override-channels -c conda-forge "$@" >"$prefix.log" 2>&1; then
         touch "$prefix/installed"
@@ -133,7 +134,7 @@ checksum() {
     fi | cut -d ' ' -f 1
 }
 
-# unpack_verified URL CHECKSUM_URL BITS DIRECTORY: unpacks nothing unless the checksums are equal.
+# unpack_verified URL CHECKSUM_URL BITS DIRECTORY: unpacks the archive only if its checksum matches.
 unpack_verified() {
     work=$4.$$.tmp
     mkdir -p "$work/content"
