@@ -1,4 +1,4 @@
-<!-- What is logged before the configuration is known; Logs replaces it when a node starts. -->
+<!-- Applies until the configuration is loaded. LoggingSetup replaces it when a node starts. -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">

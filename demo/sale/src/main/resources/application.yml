@@ -7,7 +7,7 @@ spring:
     virtual:
       enabled: true
   datasource:
-    # Each service has a database of its own, which keeps what it has committed.
+    # Each service has its own database, which writes each commit to its file immediately.
     url: jdbc:h2:file:${sale.folder}/${spring.application.name};WRITE_DELAY=0;DB_CLOSE_ON_EXIT=FALSE
     username: sa
     password: ""
@@ -45,7 +45,7 @@ logging:
     root: warn
 sale:
   folder: ${java.io.tmpdir}/mainstay-sale
-  # Admin API and transactions of the node.
+  # The node's admin API and dtm listener.
   node: http://127.0.0.1:8700
   transactions: http://127.0.0.1:36789
   product: lamp
@@ -53,9 +53,9 @@ sale:
   cents: 4900
   # Unix time in milliseconds.
   opens-at-ms: 0
-  # What hides the way of orders until the sale opens; the services share it.
+  # Keeps the order URL secret until the sale opens. All services share this value.
   secret: change-me
-  # An order that is not paid by then gives its piece back.
+  # An order that is not paid within this time returns its item to the stock.
   pay-within-ms: 20000
-  # A stock that forgets to give back what was not bought: the demo's check has to notice.
+  # Injects a bug that the demo's check must detect: unsold items are not returned to the stock.
   forgetful: false

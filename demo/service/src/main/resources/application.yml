@@ -9,7 +9,7 @@ spring:
       enabled: false
     loadbalancer:
       cache:
-        # The Eureka client's own list, one fetch old at most, is the only cache.
+        # Use only the Eureka client's cache, which is at most one fetch interval old.
         enabled: false
 server:
   address: 127.0.0.1
@@ -23,11 +23,11 @@ eureka:
     ip-address: 127.0.0.1
     prefer-ip-address: true
     instance-id: ${spring.application.name}:${server.port}
-    # Stock values are 30 and 90 seconds.
+    # The defaults are 30 and 90 seconds.
     lease-renewal-interval-in-seconds: 1
     lease-expiration-duration-in-seconds: 3
   client:
-    # Stock value is 30 seconds; 1 is the least that the client can do.
+    # The default is 30 seconds; 1 is the client's minimum.
     registry-fetch-interval-seconds: 1
     service-url:
       defaultZone: http://127.0.0.1:8761/eureka/
@@ -41,10 +41,10 @@ spring:
     activate:
       on-profile: queue
   main:
-    # Queues are declared and listened to without anybody asking.
+    # Queue declarations and listeners must start eagerly, because no other bean requests them.
     lazy-initialization: false
   rabbitmq:
-    # Of a Mainstay node or of RabbitMQ.
+    # The address of a Mainstay node or of RabbitMQ.
     host: 127.0.0.1
     port: 5672
     publisher-confirm-type: correlated
@@ -52,5 +52,5 @@ spring:
       simple:
         prefetch: 10
 shop:
-  # A folder that all instances share.
+  # A directory that all instances share.
   books: ${java.io.tmpdir}/mainstay-demo-books

@@ -3,7 +3,7 @@ spring:
     banner-mode: "off"
     web-application-type: none
   rabbitmq:
-    # Of a Mainstay node or of RabbitMQ.
+    # The address of a Mainstay node or of RabbitMQ.
     host: 127.0.0.1
     port: 5672
     listener:
@@ -14,18 +14,18 @@ spring:
         retry:
           enabled: true
           initial-interval: 50ms
-          # Three tries: the name of Spring Boot 3, and of 4.
+          # Three attempts. Spring Boot 3 reads max-attempts, and Spring Boot 4 reads max-retries.
           max-attempts: 3
           max-retries: 2
 orders:
   name: order
   count: 100
-  # Between ten orders and the next ten.
+  # The pause after every ten orders.
   pause-ms: 50
   delay-ms: 300
-  # A folder that all instances share.
+  # A directory that all instances share.
   books: ${java.io.tmpdir}/mainstay-example-books
-  # Whether the exchange for delays is used, too.
+  # Whether to also use the delayed message exchange.
   delayed-exchange: false
 logging:
   level:

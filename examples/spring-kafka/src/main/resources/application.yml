@@ -3,17 +3,17 @@ spring:
     banner-mode: "off"
     web-application-type: none
   kafka:
-    # Of a Mainstay node or of Kafka.
+    # The address of a Mainstay node or of Kafka.
     bootstrap-servers: 127.0.0.1:9092
     consumer:
       auto-offset-reset: earliest
       isolation-level: read_committed
       properties:
-        # Whoever dies is missed after this.
+        # A crashed consumer is detected after this time.
         session.timeout.ms: 6000
 orders:
   count: 100
-  # Between ten orders and the next ten.
+  # The pause after every ten orders.
   pause-ms: 50
 logging:
   level:
@@ -25,5 +25,5 @@ spring:
       on-profile: payment
   kafka:
     producer:
-      # Each instance has names of its own.
+      # Each instance needs its own transactional ids.
       transaction-id-prefix: payment-${random.uuid}-

@@ -3,13 +3,13 @@ spring:
     banner-mode: "off"
     web-application-type: none
   rabbitmq:
-    # Of a Mainstay node or of RabbitMQ.
+    # The address of a Mainstay node or of RabbitMQ.
     host: 127.0.0.1
     port: 5672
 orders:
   count: 100
   dead-letters: stream-orders.payment.dlq
-  # Whether orders go through an exchange for delays; each needs a header x-delay then.
+  # Whether orders use a delayed message exchange. If true, each order needs an x-delay header.
   delayed-exchange: false
 logging:
   level:
@@ -27,7 +27,7 @@ spring:
         orders-out-0:
           destination: stream-orders
           producer:
-            # Declared by the producer, too, so that nothing is lost before the first consumer starts.
+            # The producer also declares this group's queue, so that no message is lost before the first consumer starts.
             required-groups: payment
       rabbit:
         bindings:
@@ -45,7 +45,7 @@ spring:
     function:
       definition: pay;ship;audit
     stream:
-      # Of two instances each says which one it is.
+      # There are two instances, and each sets its own index.
       instance-count: 2
       instance-index: 0
       bindings:

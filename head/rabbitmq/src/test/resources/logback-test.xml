@@ -1,4 +1,4 @@
-<!-- Tests are quiet unless something is wrong. -->
+<!-- Tests log only problems. -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">

@@ -1,6 +1,6 @@
-"""One publisher that waits for each confirm, and one consumer, at nodes that stay up: says at the end what they noticed.
+"""Runs one publisher, which waits for each confirm, and one consumer against nodes that stay up. Prints any anomalies at the end.
 
-python3 steady.py PUBLISH_PORT CONSUME_PORT QUEUE; ends when its standard input does."""
+Usage: python3 steady.py PUBLISH_PORT CONSUME_PORT QUEUE. Stops when standard input is closed."""
 
 import struct
 import sys
@@ -59,7 +59,7 @@ try:
         publisher.basic_publish("", queue, struct.pack(">q", sent), persistent)
         sent += 1
         publisher.connection.sleep(0.005)
-    # The last one tells the consumer that it is.
+    # A final message lets the consumer detect the end of the run.
     publisher.basic_publish("", queue, struct.pack(">q", sent), persistent)
     sent += 1
 except Exception as failed:

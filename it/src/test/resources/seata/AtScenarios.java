@@ -15,7 +15,7 @@ import org.apache.seata.core.model.TransactionManager;
 import org.apache.seata.rm.datasource.DataSourceProxy;
 import org.apache.seata.tm.TransactionManagerHolder;
 
-/** AT mode, with calls that Seata 1.4 has too. Each scenario takes "commit" or "rollback". */
+/** AT mode, using only APIs that Seata 1.4 also has. Each scenario takes "commit" or "rollback". */
 @Component("at")
 public class AtScenarios {
 
@@ -23,7 +23,7 @@ public class AtScenarios {
     private final JdbcTemplate database;
 
     public AtScenarios(DataSource source) {
-        // The starter 1.4 proxies only a data source that the application defines itself.
+        // The 1.4 starter proxies only a data source that the application defines itself.
         this.source = AopUtils.isAopProxy(source) ? source : new DataSourceProxy(source);
         this.database = new JdbcTemplate(this.source);
     }
@@ -76,7 +76,7 @@ public class AtScenarios {
         return end(xid, how);
     }
 
-    /** Commits a local transaction whose row another one, blocked by it, is rolling back. */
+    /** Commits a local transaction while it blocks another transaction's rollback of its row. */
     public String conflictWithRollback(String how) throws Exception {
         String owner = begin(() -> database.update("update stock set amount = 1 where id = 2"));
         FutureTask<String> rollback = new FutureTask<>(() -> end(owner, "rollback"));

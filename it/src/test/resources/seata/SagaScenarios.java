@@ -24,7 +24,7 @@ import org.apache.seata.saga.engine.impl.ProcessCtrlStateMachineEngine;
 @Component("sagas")
 public class SagaScenarios {
 
-    /** The timeout that the next saga of this thread is begun with. */
+    /** The timeout for the next saga that this thread begins. */
     private final ThreadLocal<Integer> beginTimeoutMs = new ThreadLocal<>();
 
     private final ProcessCtrlStateMachineEngine engine = new ProcessCtrlStateMachineEngine();

@@ -1,4 +1,4 @@
-/* What a program does with ZooKeeper's C library. Ends with 0 if all of it was right; says what was not. */
+/* Exercises the ZooKeeper C client. Prints each failed check, and exits with 0 if all checks pass. */
 #define THREADED
 #include <stdio.h>
 #include <stdlib.h>

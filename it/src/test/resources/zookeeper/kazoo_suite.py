@@ -1,6 +1,6 @@
-"""Runs kazoo's own tests against a node in the place of their ZooKeeper.
+"""Runs kazoo's test suite against a node instead of ZooKeeper.
 
-kazoo_suite.py HOST:PORT PYTEST-ARGUMENT...
+Usage: kazoo_suite.py HOST:PORT PYTEST-ARGUMENT...
 """
 import os
 import sys
@@ -10,7 +10,7 @@ from kazoo.testing import harness
 
 
 class Node:
-    """What the tests know of a server. It is started and stopped by somebody else."""
+    """Stub of the server object that the tests expect. The caller starts and stops the real node."""
 
     running = True
 
@@ -31,8 +31,8 @@ class Cluster(list):
     stop = terminate = reset = start
 
 
-# A request that is too large gets an answer here and keeps its connection; dynamic reconfiguration and
-# the mode for reading only are refused; two tests stop and start their server.
+# Excluded tests: Mainstay responds to an oversized request and keeps the connection open; it rejects
+# dynamic reconfiguration and read-only mode; and two tests restart their server.
 LEFT_OUT = ("large_value", "TestReconfig", "TestReadOnlyMode", "request_queuing")
 
 address, arguments = sys.argv[1], sys.argv[2:]

@@ -1,4 +1,4 @@
-// The page is static: before the sale it asks the node once, and then its own clock.
+// The page is static: it fetches the server time once, then counts down with the local clock.
 const at = (id) => document.getElementById(id);
 let sale;
 let question;
@@ -47,7 +47,7 @@ async function follow(user, order) {
 
 at("form").onsubmit = async (event) => {
   event.preventDefault();
-  // A header takes few letters.
+  // HTTP headers allow only a limited character set.
   const user = encodeURIComponent(at("user").value);
   const way = await ask("sale/way?" + new URLSearchParams({ ticket: question.ticket, answer: at("answer").value }));
   if (way.status !== 200) {

@@ -12,7 +12,7 @@ record ScriptTranscript(long seed, List<String> steps, List<StepOutcome> outcome
 
     static final List<String> HEADER =
             List.of(
-                    "# What RabbitMQ answers to scripts of ScriptMaker: > what the client does, = the answer, | what it sees then (of each queue",
+                    "# RabbitMQ's responses to scripts from ScriptMaker: > the client's action, = the response, | what the client then observes (per queue,",
                     "# ready messages + consumers). Written by RabbitMqDifferentialTest with -Dmainstay.write-transcript=FILE.");
 
     private static final String SCRIPT = "script ";
