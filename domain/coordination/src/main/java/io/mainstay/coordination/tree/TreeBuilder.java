@@ -42,7 +42,7 @@ public final class TreeBuilder {
     /// @param depth 0 for the root, which must be first; the parent is the last znode added at
     ///     `depth - 1`
     /// @param node a znode without children
-    /// @throws io.mainstay.common.BrokenAssumption if the znode has no parent, or its name does not
+    /// @throws io.mainstay.common.Check.InvariantViolation if the znode has no parent, or its name does not
     ///     sort after that of its previous sibling
     public String add(int depth, Znode node) {
         Check.that(

@@ -33,7 +33,7 @@ class SessionSimulationTest {
     void noSessionExpiresBeforeItsConfirmedTimeout() {
         SessionWorkload sum = new SessionWorkload();
         SimulationRunner.run(
-                "domain/coordination SessionSimulationTest#noSessionEndsBeforeItsClientMayKnow",
+                "domain/coordination SessionSimulationTest#noSessionExpiresBeforeItsConfirmedTimeout",
                 5,
                 3,
                 () -> FaultMix.withGoodClocks(8_000, 100),
@@ -45,7 +45,7 @@ class SessionSimulationTest {
     void failoverExpiresNoSession() {
         SessionWorkload sum = new SessionWorkload();
         SimulationRunner.run(
-                "domain/coordination SessionSimulationTest#aNewLeaderEndsNobodysSession",
+                "domain/coordination SessionSimulationTest#failoverExpiresNoSession",
                 3,
                 3,
                 () -> FaultMix.onlyNewLeaders(8_000, 400),

@@ -30,7 +30,7 @@ class CoordinationSimulationTest {
     @Test
     void threeReplicasAgreeUnderEveryFault() {
         SimulationRunner.run(
-                "domain/coordination CoordinationSimulationTest#threeMembersAgreeUnderEveryFault",
+                "domain/coordination CoordinationSimulationTest#threeReplicasAgreeUnderEveryFault",
                 3,
                 ClientWorkload::new);
     }

@@ -27,7 +27,7 @@ class GatewaySimulationTest {
     @Test
     void threeReplicasAgreeUnderEveryFault() {
         SimulationRunner.run(
-                "domain/gateway GatewaySimulationTest#threeMembersAgreeUnderEveryFault",
+                "domain/gateway GatewaySimulationTest#threeReplicasAgreeUnderEveryFault",
                 3,
                 RouteChangeWorkload::new);
     }

@@ -33,7 +33,7 @@ class RegistrySimulationTest {
     @Test
     void threeReplicasAgreeUnderEveryFault() {
         SimulationRunner.run(
-                "domain/registry RegistrySimulationTest#threeMembersAgreeUnderEveryFault",
+                "domain/registry RegistrySimulationTest#threeReplicasAgreeUnderEveryFault",
                 4,
                 Registrations::new);
     }

@@ -28,7 +28,7 @@ class PartitionSimulationTest {
     @Test
     void threeReplicasAgreeUnderEveryFault() {
         SimulationRunner.run(
-                "domain/topics LogSimulationTest#threeMembersAgreeUnderEveryFault",
+                "domain/topics PartitionSimulationTest#threeReplicasAgreeUnderEveryFault",
                 5,
                 Records::new);
     }

@@ -39,7 +39,7 @@ final class BufferLeakDetector implements AutoCloseable {
             PooledByteBufAllocator.DEFAULT.buffer(1).release();
         }
         if (texts(true).isEmpty()) {
-            throw new AssertionError("the detector does not see what is lost");
+            throw new AssertionError("the detector did not report a deliberate leak");
         }
         return texts(false);
     }
@@ -55,7 +55,7 @@ final class BufferLeakDetector implements AutoCloseable {
         return List.copyOf(reports.list).stream()
                 .map(ILoggingEvent::getFormattedMessage)
                 .filter(text -> text.contains("LEAK"))
-                .filter(text -> text.contains("loseOne") == deliberate)
+                .filter(text -> text.contains("leakOneBuffer") == deliberate)
                 .toList();
     }
 

@@ -29,7 +29,7 @@ class WireSimulationTest {
     void noWatchIsLostAndReadsNeverGoBackInTime() {
         WireWorkload sum = new WireWorkload();
         SimulationRunner.run(
-                "head/zookeeper WireSimulationTest#noWatchIsLostAndNobodySeesThePast",
+                "head/zookeeper WireSimulationTest#noWatchIsLostAndReadsNeverGoBackInTime",
                 3,
                 3,
                 () -> FaultMix.withGoodClocks(8_000, 100),

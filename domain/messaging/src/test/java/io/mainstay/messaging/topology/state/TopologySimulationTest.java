@@ -24,7 +24,7 @@ class TopologySimulationTest {
     @Test
     void threeReplicasAgreeUnderEveryFault() {
         SimulationRunner.run(
-                "domain/messaging TopologySimulationTest#threeMembersAgreeUnderEveryFault",
+                "domain/messaging TopologySimulationTest#threeReplicasAgreeUnderEveryFault",
                 3,
                 Declarations::new);
     }
