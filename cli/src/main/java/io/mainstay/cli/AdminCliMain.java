@@ -1,5 +1,6 @@
 package io.mainstay.cli;
 
+import java.util.List;
 import io.mainstay.cli.access.AccessCli;
 import io.mainstay.cli.cluster.ClusterCli;
 import io.mainstay.cli.coordination.CoordinationCommands;
@@ -32,7 +33,7 @@ public final class AdminCliMain {
         CommandLine root = new CommandLine(CommandSpec.create().name("mainstay"));
         boolean all = arguments.length == 0 || arguments[0].equals("complete-names");
         CommandTree tree =
-                new CommandTree(root, all ? null : arguments[0])
+                new CommandTree(root, all ? List.of() : List.of(arguments))
                         .add("status", StatusCommand::new)
                         .add("server", SavedServerCli::new)
                         .add("registry", RegistryCli::new)

@@ -106,7 +106,7 @@ public final class AdminClient {
             lines.addAll(List.of("Content-Type", type));
         }
         PendingResponse pending = send(method, path, lines, bytes, timeout);
-        String response = pending.readBody();
+        String response = pending.readBody(timeout);
         if (pending.response.status() >= 300) {
             throw toRejection(pending.response.status(), response);
         }
@@ -115,18 +115,20 @@ public final class AdminClient {
 
     /// Opens a streamed response body. The caller reads and closes it.
     public InputStream stream(String path) {
-        return open(path, List.of(), STREAM_START_TIMEOUT);
-    }
+        return stream(path, STREAM_START_TIMEOUT);
+ }
+
+ InputStream stream(String path, Duration startTimeout) {
+ return open(path, List.of(), startTimeout);
+ }
 
     private InputStream open(String path, List<String> headers, Duration responseTimeout) {
         PendingResponse pending = send("GET", path, headers, new byte[0], responseTimeout);
         if (pending.response.status() >= 300) {
-            throw toRejection(pending.response.status(), pending.readBody());
+            throw toRejection(pending.response.status(), pending.readBody(responseTimeout));
         }
         try {
-            pending.connection.disableReadTimeout();
-        } catch (IOException cause) {
-            throw toCliException(cause);
+            pending.connection.disableReadTimeout(); } catch (IOException cause) { throw toCliException(cause, responseTimeout);
         }
         return pending.response.body();
     }
@@ -167,7 +169,7 @@ public final class AdminClient {
         }
 
         /// Reads the whole body, then keeps the connection for the next request if it is reusable.
-        private String readBody() {
+        private String readBody(Duration responseTimeout) {
             try {
                 String text = new String(response.body().readAllBytes(), StandardCharsets.UTF_8);
                 if (response.keepAlive() && response.body().isConnectionReusable()) {
@@ -178,7 +180,7 @@ public final class AdminClient {
                 return text;
             } catch (IOException cause) {
                 connection.close();
-                throw toCliException(cause);
+                throw toCliException(cause, responseTimeout);
             }
         }
     }
@@ -196,7 +198,7 @@ public final class AdminClient {
                     connection, connection.exchange(head, body, responseTimeout));
         } catch (IOException cause) {
             connection.close();
-            throw toCliException(cause);
+            throw toCliException(cause, responseTimeout);
         }
     }
 
@@ -211,7 +213,7 @@ public final class AdminClient {
         try {
             return AdminHttpConnection.open(server, sslContext, connectTimeout(server, timeout));
         } catch (SSLException untrusted) {
-            throw toCliException(untrusted);
+            throw toCliException(untrusted, timeout);
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.CANNOT_CONNECT,
@@ -251,12 +253,13 @@ public final class AdminClient {
         head.append(name).append(": ").append(value).append("\r\n");
     }
 
-    private CliException toCliException(IOException cause) {
+    /// @param appliedTimeout the timeout of the operation that failed
+ private CliException toCliException(IOException cause, Duration appliedTimeout) {
         return switch (cause) {
             case SocketTimeoutException e ->
                     new CliException(
                             ExitCode.TIMEOUT,
-                            server + " did not respond within " + timeout.toMillis() + " ms",
+                            server + " did not respond within " + appliedTimeout.toMillis() + " ms",
                             e);
             case SSLException e ->
                     new CliException(

@@ -11,10 +11,11 @@ public final class CliErrorHandlers {
 
     private CliErrorHandlers() {}
 
-    /// Installs the handlers on `root` and all its subcommands.
+    /// Installs the handlers and the help layout on `root` and all its subcommands.
     public static CommandLine install(CommandLine root) {
         root.setCaseInsensitiveEnumValuesAllowed(true);
         root.setUsageHelpAutoWidth(true);
+ root.setHelpFactory(new CliHelp.Factory());
         root.setExitCodeExceptionMapper(CliErrorHandlers::exitCode);
         root.setExecutionExceptionHandler(
                 (failure, command, parsed) -> {

@@ -1,34 +1,87 @@
 package io.mainstay.cli;
 
-import org.jspecify.annotations.Nullable;
-
+import picocli.CommandLine.Command;
+import java.util.List;
+import java.util.Map;
+import java.util.ArrayList;
 import picocli.CommandLine;
-
 import java.util.function.Supplier;
 
 /// Registers subcommands on the root command: either all, or only the invoked one. Introspecting
 /// the options of all commands takes longer than most commands run.
+///
+/// Resources share the verbs `list`, `show`, `create`, `update` and `delete`. This class adds their
+/// aliases, so a command declares only its further names.
 public final class CommandTree {
 
-    private final CommandLine root;
-    private final @Nullable String invoked;
+    private static final Map<String, String> VERB_ALIASES =
+            Map.of("list", "ls", "show", "describe", "create", "add", "delete", "remove");
 
-    /// @param invoked the name of the only command to create; null for all
-    public CommandTree(CommandLine root, @Nullable String invoked) {
+    private final CommandLine root;
+    private final List<String> arguments;
+
+    /// @param arguments the command line, whose first words select the command; empty for all
+    public CommandTree(CommandLine root, List<String> arguments) {
         this.root = root;
-        this.invoked = invoked;
+        this.arguments = arguments;
     }
 
     /// @param name must match the name in the annotation of `command`
-    /// @param command supplies the command, or a `CommandLine` with further subcommands
-    public CommandTree add(String name, Supplier<Object> command) {
-        if (invoked == null || invoked.equals(name)) {
-            root.addSubcommand(name, command.get());
+    /// @param extraSubcommands subcommands from another module, after those in [Subcommands]
+    public CommandTree add(String name, Supplier<Object> command, Class<?>... extraSubcommands) {
+        if (arguments.isEmpty() || arguments.getFirst().equals(name)) {
+            Object created = command.get();
+            List<Class<?>> subcommands = subcommandsOf(created.getClass());
+            subcommands.addAll(List.of(extraSubcommands));
+            CommandLine line = new CommandLine(created);
+            root.addSubcommand(name, line);
+            addSubcommands(line, subcommands, 1);
         }
         return this;
     }
 
-    /// Whether no command matched the invoked name.
+    /// Adds the subcommand that the argument at `index` names. If it names none, adds all of them,
+    /// for the help and for suggestions.
+    private void addSubcommands(CommandLine parent, List<Class<?>> types, int index) {
+        if (index < arguments.size()) {
+            for (Class<?> type : types) {
+                if (namesOf(type).contains(arguments.get(index))) {
+                    addSubcommand(parent, type, index + 1);
+                    return;
+                }
+            }
+        }
+        for (Class<?> type : types) {
+            addSubcommand(parent, type, arguments.size());
+        }
+    }
+
+    private void addSubcommand(CommandLine parent, Class<?> type, int nextIndex) {
+        List<String> names = namesOf(type);
+        CommandLine child = new CommandLine(type);
+        child.getCommandSpec().aliases(names.subList(1, names.size()).toArray(new String[0]));
+        parent.addSubcommand(names.getFirst(), child);
+        addSubcommands(child, subcommandsOf(type), nextIndex);
+    }
+
+    private static List<Class<?>> subcommandsOf(Class<?> type) {
+        Subcommands declared = type.getAnnotation(Subcommands.class);
+        return declared == null ? new ArrayList<>() : new ArrayList<>(List.of(declared.value()));
+    }
+
+    /// Returns the command's name, followed by its aliases.
+    private static List<String> namesOf(Class<?> type) {
+        Command command = type.getAnnotation(Command.class);
+        List<String> names = new ArrayList<>(List.of(command.name()));
+        String alias = VERB_ALIASES.get(command.name());
+        if (alias != null) {
+            names.add(alias);
+        }
+        names.addAll(List.of(command.aliases()));
+        return names;
+    }
+
+    /// Whether no command matched the first argument.
     public boolean isEmpty() {
         return root.getSubcommands().isEmpty();
     }

@@ -114,6 +114,15 @@ public final class SavedServerStore {
         return wanted == null ? null : servers.get(wanted);
     }
 
+    /// @throws CliException if no server has that name
+    public SavedServer get(String name) {
+        SavedServer server = servers.get(name);
+        if (server == null) {
+            throw notFound(name);
+        }
+        return server;
+    }
+
     public void put(String name, SavedServer server) {
         servers.put(name, server);
         write();

@@ -23,7 +23,7 @@ public final class ServerOptions {
             defaultValue = "${env:MAINSTAY_SERVER}",
             showDefaultValue = picocli.CommandLine.Help.Visibility.NEVER,
             description =
-                    "Admin address of the node, or a name from 'mainstay server save' (MAINSTAY_SERVER; default "
+                    "Admin address of the node, or a name from 'mainstay server create' (MAINSTAY_SERVER; default "
                             + DEFAULT_URL
                             + ").")
     private @Nullable String server;
@@ -106,7 +106,7 @@ public final class ServerOptions {
                 && System.getenv("MAINSTAY_PASSWORD") == null;
     }
 
-    /// Returns these options in the form that `mainstay server save` stores.
+    /// Returns these options in the form that `mainstay server create` stores.
     public SavedServer toSave() {
         SavedServer resolved = resolve();
         String file = resolved.ca();

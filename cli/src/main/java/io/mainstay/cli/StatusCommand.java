@@ -140,7 +140,7 @@ public final class StatusCommand extends AdminCommand {
                         + OPEN_ACCESS
                         + ": "
                         + ports
-                        + ". 'mainstay access close' requires authentication on one listener, 'mainstay user add' on all.";
+                        + ". 'mainstay access close' requires authentication on one listener, 'mainstay user create' on all.";
     }
 
     private static String pluralize(long count, String what) {

@@ -66,16 +66,10 @@ class ExitCodeTest {
         server.stop(0);
     }
 
-    @Command(name = "mainstay")
-    private static final class Root {}
+    
 
     private int run(String... arguments) {
-        CommandLine line =
-                CliErrorHandlers.install(
-                        new CommandLine(new Root())
-                                .addSubcommand(new StatusCommand())
-                                .addSubcommand(new RegistryCli())
-                                .addSubcommand(new UserCli()));
+        CommandLine line = AdminCliMain.commandLine(arguments);
         line.setOut(new PrintWriter(out)).setErr(new PrintWriter(err));
         return line.execute(arguments);
     }

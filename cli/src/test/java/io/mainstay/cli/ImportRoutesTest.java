@@ -51,10 +51,9 @@ class ImportRoutesTest {
         try {
             StringWriter err = new StringWriter();
             int exit =
-                    CliErrorHandlers.install(new CommandLine(new RouteCli()))
+                    AdminCliMain.commandLine("route")
                             .setErr(new PrintWriter(err, true))
-                            .execute(
-                                    "import",
+                            .execute("route", "import",
                                     file.toString(),
                                     "--profile=live",
                                     "--server=http://127.0.0.1:" + node.getAddress().getPort());

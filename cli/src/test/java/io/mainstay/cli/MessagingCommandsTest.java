@@ -35,8 +35,7 @@ import java.util.Queue;
 /// Checks the admin API requests and the output of the messaging commands.
 class MessagingCommandsTest {
 
-    @Command(name = "mainstay")
-    private static final class Program {}
+    
 
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
@@ -79,9 +78,7 @@ class MessagingCommandsTest {
 
     private int run(String line) {
         CommandLine program =
-                CliErrorHandlers.install(
-                                MessagingCommands.addTo(new CommandLine(new Program()))
-                                        .addSubcommand(new UserCli()))
+                AdminCliMain.commandLine(line.split(" "))
                         .setOut(new PrintWriter(out, true))
                         .setErr(new PrintWriter(err, true));
         List<String> words = new ArrayList<>(List.of(line.split(" ")));
@@ -251,13 +248,22 @@ class MessagingCommandsTest {
                 "{\"items\":[{\"name\":\"orders\"},{\"name\":\"or$(rm)\"},{\"name\":\"a b\"},{\"name\":\"or\\n\"}]}";
         String here = "--server http://127.0.0.1:" + server.getAddress().getPort();
         CommandLine program =
-                CliErrorHandlers.install(MessagingCommands.addTo(new CommandLine(new Program())));
+                AdminCliMain.commandLine();
         assertThat(
                         String.join(
                                 ",",
                                 CompleteNamesCommand.complete(program, line.replace("HERE", here))))
                 .isEqualTo(names);
         assertThat(requests).isEqualTo(path.isEmpty() ? List.of() : List.of("GET " + path));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"show", "close"})
+    void connectionIdsAreCompleted(String verb) {
+        defaultResponse = "{\"items\":[{\"id\":\"node-1.ab\"},{\"id\":\"node-2.cd\"}]}";
+        String line = "mainstay connection %s --server http://127.0.0.1:%d node-1".formatted(verb, server.getAddress().getPort());
+        assertThat(CompleteNamesCommand.complete(AdminCliMain.commandLine(), line)).containsExactly("node-1.ab");
+ assertThat(requests).singleElement().asString().doesNotContain("name=");
     }
 
     @Test

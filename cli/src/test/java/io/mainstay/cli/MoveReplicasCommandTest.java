@@ -24,7 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 
-/// `mainstay cluster move-copies` fetches a plan, starts the move and waits for it to complete,
+/// `mainstay cluster move-replicas` fetches a plan, starts the move and waits for it to complete,
 /// even while the contacted node restarts.
 class MoveReplicasCommandTest {
 
@@ -75,7 +75,8 @@ class MoveReplicasCommandTest {
     private int run(String... line) {
         List<String> words = new ArrayList<>(List.of(line));
         words.addAll(List.of("--server", "http://127.0.0.1:" + server.getAddress().getPort()));
-        return CliErrorHandlers.install(new CommandLine(new ClusterCli()))
+        words.addFirst("cluster");
+ return AdminCliMain.commandLine("cluster")
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true))
                 .execute(words.toArray(String[]::new));
@@ -99,7 +100,7 @@ class MoveReplicasCommandTest {
                         cluster(true, true, 3),
                         "",
                         cluster(false, true, 0)));
-        assertThat(run("move-copies", "one", "--to", "four", "--yes")).as(err.toString()).isZero();
+        assertThat(run("move-replicas", "one", "--to", "four", "--yes")).as(err.toString()).isZero();
         assertThat(requests)
                 .startsWith(
                         "GET /api/v1/cluster/copies?from=one&to=four",
@@ -122,17 +123,17 @@ class MoveReplicasCommandTest {
                     {"moving":"","movingFrom":0,"nodes":[{"node":1,"copies":true},{"node":4,"copies":false}]}\
                     """);
         }
-        assertThat(run("move-copies", "one", "--to", "four", "--yes")).isEqualTo(ExitCode.CONFLICT);
+        assertThat(run("move-replicas", "one", "--to", "four", "--yes")).isEqualTo(ExitCode.CONFLICT);
         assertThat(err.toString()).contains("one (node 1) keeps its replicas");
     }
 
     @Test
     void undoCannotBeCombinedWithDryRun() {
-        assertThat(run("move-copies", "one", "--undo", "--dry-run")).isEqualTo(ExitCode.USAGE);
+        assertThat(run("move-replicas", "one", "--undo", "--dry-run")).isEqualTo(ExitCode.USAGE);
         assertThat(run("replace", "one", "--undo", "--dry-run")).isEqualTo(ExitCode.USAGE);
         assertThat(requests).isEmpty();
         responses.add("{}");
-        assertThat(run("move-copies", "one", "--undo")).isZero();
+        assertThat(run("move-replicas", "one", "--undo")).isZero();
         assertThat(requests).containsExactly("PUT /api/v1/cluster/nodes/one/copies");
     }
 

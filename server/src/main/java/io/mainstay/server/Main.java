@@ -1,5 +1,6 @@
 package io.mainstay.server;
 
+import java.util.List;
 import io.mainstay.cli.BackupCommand;
 import io.mainstay.cli.CliErrorHandlers;
 import io.mainstay.cli.CommandTree;
@@ -49,9 +50,7 @@ import java.util.Set;
             "  mainstay status        show the node's status",
             "",
             "demo, test, bench, package and install-client exist only in a source checkout",
-            "and have their own --help.",
-            "Exit codes: 0 ok, 1 check failed, 2 usage, 3 cannot connect, 4 credentials,",
-            "5 not found, 6 conflict, 7 timeout, 130 interrupted."
+            "and have their own --help."
         })
 public final class Main implements Runnable {
 
@@ -76,7 +75,7 @@ public final class Main implements Runnable {
 
     /// Builds the full command tree.
     public static CommandLine commandLine(NodeStarter starter) {
-        return CliErrorHandlers.install(commands(starter, null).root());
+        return CliErrorHandlers.install(commands(starter, List.of()).root());
     }
 
     /// Builds only the part of the command tree that `arguments` need.
@@ -84,7 +83,7 @@ public final class Main implements Runnable {
         if (arguments.length == 0 || NEED_FULL_TREE.contains(arguments[0])) {
             return commandLine(starter);
         }
-        CommandTree partial = commands(starter, arguments[0]);
+        CommandTree partial = commands(starter, List.of(arguments));
         // An unknown command needs the full tree, to suggest similar commands.
         boolean option = arguments[0].equals("--version") || arguments[0].equals("-V");
         return partial.isEmpty() && !option
@@ -92,9 +91,9 @@ public final class Main implements Runnable {
                 : CliErrorHandlers.install(partial.root());
     }
 
-    private static CommandTree commands(NodeStarter starter, @Nullable String invoked) {
+    private static CommandTree commands(NodeStarter starter, List<String> arguments) {
         CommandTree tree =
-                new CommandTree(new CommandLine(new Main()), invoked)
+                new CommandTree(new CommandLine(new Main()), arguments)
                         .add("start", () -> new StartCommand(starter))
                         .add("status", StatusCommand::new)
                         .add("server", SavedServerCli::new)
@@ -102,15 +101,10 @@ public final class Main implements Runnable {
                         .add("transaction", TransactionCli::new)
                         .add(
                                 "user",
-                                () ->
-                                        new CommandLine(new UserCli())
-                                                .addSubcommand(new UserInitCommand()))
+                                UserCli::new, UserInitCommand.class)
                         .add(
                                 "cluster",
-                                () ->
-                                        new CommandLine(new ClusterCli())
-                                                .addSubcommand(new ClusterUpCommand())
-                                                .addSubcommand(new RecoverCommand()))
+                                ClusterCli::new, ClusterUpCommand.class, RecoverCommand.class)
                         .add("access", AccessCli::new)
                         .add("route", RouteCli::new)
                         .add("backup", BackupCommand::new)

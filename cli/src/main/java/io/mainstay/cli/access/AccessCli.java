@@ -1,5 +1,6 @@
 package io.mainstay.cli.access;
 
+import io.mainstay.cli.Subcommands;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -10,7 +11,6 @@ import picocli.CommandLine.Option;
             "Controls which listeners require authentication: eureka, grpc, zookeeper and http (admin API and console).",
             "Adding a user turns on authentication for all of them, except those opened explicitly. Users with the CLIENT role, or created the RabbitMQ way, do not. Messaging requires authentication as soon as any user exists."
         },
-        subcommands = {ShowAccessCommand.class, ClosePortsCommand.class, OpenPortsCommand.class},
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {
@@ -18,6 +18,7 @@ import picocli.CommandLine.Option;
             "  mainstay access close eureka --user root",
             "  mainstay access open eureka              stays open when users are added"
         })
+@Subcommands({ShowAccessCommand.class, ClosePortsCommand.class, OpenPortsCommand.class})
 public final class AccessCli {
     @Option(
             names = {"-h", "--help"},

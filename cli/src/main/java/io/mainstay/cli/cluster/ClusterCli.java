@@ -1,5 +1,6 @@
 package io.mainstay.cli.cluster;
 
+import io.mainstay.cli.Subcommands;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -8,7 +9,15 @@ import picocli.CommandLine.Option;
         name = "cluster",
         description =
                 "Manages the cluster: status, membership, replicas, leader balancing and rolling upgrades.",
-        subcommands = {
+        synopsisSubcommandLabel = "COMMAND",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  mainstay cluster up --nodes 3 --data ./try    a three-node trial cluster on this machine",
+            "  mainstay cluster invite --address 10.0.0.7    on a member: prints the join command for a new node",
+            "  mainstay cluster status",
+            "  mainstay cluster may-stop node-2 && ssh node-2 systemctl restart mainstay"
+        })
+@Subcommands({
             ClusterStatusCommand.class,
             InviteNodeCommand.class,
             MayStopCommand.class,
@@ -19,14 +28,6 @@ import picocli.CommandLine.Option;
             RemoveNodeCommand.class,
             FinalizeUpgradeCommand.class,
             RotateClusterCaCommand.class
-        },
-        synopsisSubcommandLabel = "COMMAND",
-        footerHeading = "%nExamples:%n",
-        footer = {
-            "  mainstay cluster up --nodes 3 --data ./try    a three-node trial cluster on this machine",
-            "  mainstay cluster invite --address 10.0.0.7    on a member: prints the join command for a new node",
-            "  mainstay cluster status",
-            "  mainstay cluster may-stop node-2 && ssh node-2 systemctl restart mainstay"
         })
 public final class ClusterCli {
     @Option(

@@ -19,19 +19,19 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/// `mainstay cluster move-copies`
+/// `mainstay cluster move-replicas`
 @Command(
-        name = "move-copies",
+        name = "move-replicas", aliases = "move-copies",
         description = {
             "Moves the replicas of queues, topics and transactions off a node with a fuller disk or a higher load. For clusters of more than three nodes. The source keeps its replicas until the target has caught up, and stays in the cluster.",
             "Without node names, the cluster chooses by free disk space and load. Shows the progress. The move continues if this command is interrupted."
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mainstay cluster move-copies --dry-run             shows the planned moves and the reasons",
-            "  mainstay cluster move-copies",
-            "  mainstay cluster move-copies node-1 --to node-4",
-            "  mainstay cluster move-copies node-1 --undo         cancels the move"
+            "  mainstay cluster move-replicas --dry-run           shows the planned moves and the reasons",
+            "  mainstay cluster move-replicas",
+            "  mainstay cluster move-replicas node-1 --to node-4",
+            "  mainstay cluster move-replicas node-1 --undo       cancels the move"
         })
 final class MoveReplicasCommand extends AdminCommand {
 

@@ -20,7 +20,7 @@ import java.util.Map;
 
 /// `mainstay filter add`
 @Command(
-        name = "add",
+        name = "create", aliases = "update",
         description =
                 "Adds keys to a Bloom filter, and creates the filter if needed. Without KEY, reads one key per line from standard input.",
         footerHeading = "%nExamples:%n",

@@ -1,5 +1,6 @@
 package io.mainstay.cli.coordination;
 
+import io.mainstay.cli.Subcommands;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -8,17 +9,13 @@ import picocli.CommandLine.Option;
         name = "filter",
         description =
                 "Bloom filters: compact key sets with no false negatives and about one false positive in 100 lookups.",
-        subcommands = {
-            AddToBloomFilterCommand.class,
-            QueryBloomFilterCommand.class,
-            DeleteBloomFilterCommand.class
-        },
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay filter add products 4711 4712",
             "  mainstay filter has products 4713 || echo unknown"
         })
+@Subcommands({ListBloomFiltersCommand.class, ShowBloomFilterCommand.class, AddToBloomFilterCommand.class, DeleteBloomFilterCommand.class, QueryBloomFilterCommand.class})
 final class BloomFilterCli {
     @Option(
             names = {"-h", "--help"},

@@ -1,5 +1,6 @@
 package io.mainstay.cli.coordination;
 
+import io.mainstay.cli.Subcommands;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -8,16 +9,16 @@ import picocli.CommandLine.Option;
         name = "cache",
         description =
                 "Shared cache: one client loads a missing key while the others wait. Services use it through the Java library or HTTP.",
-        subcommands = {
-            GetCacheEntryCommand.class,
-            SetCacheEntryCommand.class,
-            DeleteCacheEntryCommand.class
-        },
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay cache get products 4711",
             "  mainstay cache delete products 4711    invalidates the key; the next reader reloads it"
+        })
+@Subcommands({
+            ListCachesCommand.class, GetCacheEntryCommand.class,
+            SetCacheEntryCommand.class,
+            DeleteCacheEntryCommand.class
         })
 final class CacheCli {
     @Option(

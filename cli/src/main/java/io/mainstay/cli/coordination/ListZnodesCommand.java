@@ -15,12 +15,12 @@ import picocli.CommandLine.Parameters;
 import java.util.ArrayList;
 import java.util.List;
 
-/// `mainstay znode ls`
+/// `mainstay znode list`
 @Command(
-        name = "ls",
+        name = "list",
         description = "Lists the children of a znode.",
         footerHeading = "%nExamples:%n",
-        footer = {"  mainstay znode ls", "  mainstay znode ls /services -o json"})
+        footer = {"  mainstay znode list", "  mainstay znode list /services -o json"})
 final class ListZnodesCommand extends AdminCommand {
 
     @Mixin private ZnodeTreeOptions znodes = new ZnodeTreeOptions();

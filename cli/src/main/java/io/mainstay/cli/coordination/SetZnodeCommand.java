@@ -14,8 +14,8 @@ import java.util.Map;
 
 /// `mainstay znode set`
 @Command(
-        name = "set",
-        description = "Creates a znode, or sets the data of an existing one.",
+        name = "update", aliases = "set",
+        description = "Sets the data of a znode, and creates the znode if it does not exist.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay znode set /config/shop 'tax=19' --parents",

@@ -1,5 +1,6 @@
 package io.mainstay.cli.coordination;
 
+import io.mainstay.cli.Subcommands;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -7,20 +8,20 @@ import picocli.CommandLine.Option;
 @Command(
         name = "znode",
         description = "Reads, writes and imports the znodes that ZooKeeper clients use.",
-        subcommands = {
-            ListZnodesCommand.class,
-            GetZnodeCommand.class,
-            SetZnodeCommand.class,
-            DeleteZnodeCommand.class,
-            PrintZnodeTreeCommand.class,
-            ImportZnodesCommand.class
-        },
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mainstay znode ls /services",
+            "  mainstay znode list /services",
             "  mainstay znode get /config/shop",
             "  mainstay znode import zookeeper.example.com:2181    imports the tree of a running ZooKeeper"
+        })
+@Subcommands({
+            ListZnodesCommand.class,
+            GetZnodeCommand.class,
+            CreateZnodeCommand.class, SetZnodeCommand.class,
+            DeleteZnodeCommand.class,
+            PrintZnodeTreeCommand.class,
+            ImportZnodesCommand.class
         })
 final class ZnodeCli {
     @Option(

@@ -1,5 +1,6 @@
 package io.mainstay.cli.gateway;
 
+import io.mainstay.cli.Subcommands;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -7,7 +8,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "route",
         description = "Manages the API gateway's routes.",
-        subcommands = {
+        synopsisSubcommandLabel = "COMMAND",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  mainstay route import application.yml",
+            "  mainstay route explain http://localhost:8000/orders/42"
+        })
+@Subcommands({
             ListRoutesCommand.class,
             ShowRouteCommand.class,
             ImportRoutesCommand.class,
@@ -16,12 +23,6 @@ import picocli.CommandLine.Option;
             ExplainRouteCommand.class,
             RouteHistoryCommand.class,
             RollbackRoutesCommand.class
-        },
-        synopsisSubcommandLabel = "COMMAND",
-        footerHeading = "%nExamples:%n",
-        footer = {
-            "  mainstay route import application.yml",
-            "  mainstay route explain http://localhost:8000/orders/42"
         })
 public final class RouteCli {
     @Option(

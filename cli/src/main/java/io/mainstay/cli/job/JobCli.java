@@ -1,5 +1,6 @@
 package io.mainstay.cli.job;
 
+import io.mainstay.cli.Subcommands;
 import io.mainstay.cli.CommandTree;
 
 import picocli.CommandLine.Command;
@@ -10,10 +11,10 @@ import picocli.CommandLine.Option;
         name = "job",
         description =
                 "Manages scheduled (cron) jobs: HTTP calls to services, triggered once per cluster at each due time.",
-        subcommands = {SetJobCommand.class, ListJobsCommand.class, RemoveJobCommand.class},
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
-        footer = {"  mainstay job set nightly-report '30 3 * * *' lb://reports/nightly"})
+        footer = {"  mainstay job create nightly-report '30 3 * * *' lb://reports/nightly"})
+@Subcommands({ListJobsCommand.class, ShowJobCommand.class, SetJobCommand.class, RemoveJobCommand.class})
 public final class JobCli {
     @Option(
             names = {"-h", "--help"},

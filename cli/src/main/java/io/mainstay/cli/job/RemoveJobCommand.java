@@ -7,12 +7,12 @@ import io.mainstay.cli.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/// `mainstay job remove`
+/// `mainstay job delete`
 @Command(
-        name = "remove",
+        name = "delete",
         description = "Removes a job. A run in progress continues.",
         footerHeading = "%nExamples:%n",
-        footer = {"  mainstay job remove nightly-report"})
+        footer = {"  mainstay job delete nightly-report"})
 final class RemoveJobCommand extends AdminCommand {
 
     @Parameters(index = "0", paramLabel = "JOB", description = "Name of the job.")

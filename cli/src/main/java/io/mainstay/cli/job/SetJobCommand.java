@@ -11,14 +11,14 @@ import picocli.CommandLine.Parameters;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// `mainstay job set`
+/// `mainstay job create`
 @Command(
-        name = "set",
+        name = "create", aliases = {"update", "set"},
         description = "Creates a job, or replaces the one with the same name.",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mainstay job set nightly-report '30 3 * * *' lb://reports/nightly --zone Europe/Berlin",
-            "  mainstay job set opening 2026-12-24T18:00:00Z http://10.0.0.5:8080/open --send '{\"shop\":7}'"
+            "  mainstay job create nightly-report '30 3 * * *' lb://reports/nightly --zone Europe/Berlin",
+            "  mainstay job create opening 2026-12-24T18:00:00Z http://10.0.0.5:8080/open --send '{\"shop\":7}'"
         })
 final class SetJobCommand extends AdminCommand {
 

@@ -1,5 +1,6 @@
 package io.mainstay.cli.log;
 
+import io.mainstay.cli.Subcommands;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -7,16 +8,16 @@ import picocli.CommandLine.Option;
 @Command(
         name = "group",
         description = "Manages Kafka consumer groups: committed offsets and consumer lag.",
-        subcommands = {
-            ListConsumerGroupsCommand.class,
-            ShowConsumerGroupCommand.class,
-            ResetGroupOffsetsCommand.class
-        },
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay group show billing",
             "  mainstay group reset billing orders --to earliest --dry-run"
+        })
+@Subcommands({
+            ListConsumerGroupsCommand.class,
+            ShowConsumerGroupCommand.class,
+            ResetGroupOffsetsCommand.class
         })
 public final class ConsumerGroupCli {
     @Option(

@@ -1,5 +1,6 @@
 package io.mainstay.cli.log;
 
+import io.mainstay.cli.Subcommands;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -7,16 +8,16 @@ import picocli.CommandLine.Option;
 @Command(
         name = "topic",
         description = "Manages Kafka topics.",
-        subcommands = {
+        synopsisSubcommandLabel = "COMMAND",
+        footerHeading = "%nExamples:%n",
+        footer = {"  mainstay topic list"})
+@Subcommands({
             ListTopicsCommand.class,
             ShowTopicCommand.class,
             PeekTopicCommand.class,
             CreateTopicCommand.class,
             DeleteTopicCommand.class
-        },
-        synopsisSubcommandLabel = "COMMAND",
-        footerHeading = "%nExamples:%n",
-        footer = {"  mainstay topic list"})
+        })
 public final class TopicCli {
     @Option(
             names = {"-h", "--help"},

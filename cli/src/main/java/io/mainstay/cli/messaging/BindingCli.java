@@ -1,5 +1,6 @@
 package io.mainstay.cli.messaging;
 
+import io.mainstay.cli.Subcommands;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -7,14 +8,14 @@ import picocli.CommandLine.Option;
 @Command(
         name = "binding",
         description = "Manages bindings between exchanges and queues.",
-        subcommands = {
-            ListBindingsCommand.class,
-            CreateBindingCommand.class,
-            DeleteBindingCommand.class
-        },
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay binding list"})
+@Subcommands({
+            ListBindingsCommand.class,
+            ShowBindingCommand.class, CreateBindingCommand.class,
+            DeleteBindingCommand.class
+        })
 public final class BindingCli {
     @Option(
             names = {"-h", "--help"},

@@ -7,7 +7,7 @@ import io.mainstay.cli.ExitCode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/// `mainstay user limit clear` and `mainstay vhost limit clear`
+/// `mainstay user limit delete` and `mainstay vhost limit delete`
 abstract class ClearLimitCommand extends AdminCommand {
 
     abstract LimitTarget target();
@@ -21,10 +21,10 @@ abstract class ClearLimitCommand extends AdminCommand {
     }
 
     @Command(
-            name = "clear",
+            name = "delete", aliases = "clear",
             description = "Removes a user limit. Requires the ADMIN role.",
             footerHeading = "%nExamples:%n",
-            footer = {"  mainstay user limit clear orders-service max-channels --user root"})
+            footer = {"  mainstay user limit delete orders-service max-channels --user root"})
     static final class OfUser extends ClearLimitCommand {
         @Mixin private final LimitTarget.OfUser target = new LimitTarget.OfUser();
 
@@ -35,10 +35,10 @@ abstract class ClearLimitCommand extends AdminCommand {
     }
 
     @Command(
-            name = "clear",
+            name = "delete", aliases = "clear",
             description = "Removes a virtual host limit. Requires the ADMIN role.",
             footerHeading = "%nExamples:%n",
-            footer = {"  mainstay vhost limit clear shop max-queues --user root"})
+            footer = {"  mainstay vhost limit delete shop max-queues --user root"})
     static final class OfVhost extends ClearLimitCommand {
         @Mixin private final LimitTarget.OfVhost target = new LimitTarget.OfVhost();
 

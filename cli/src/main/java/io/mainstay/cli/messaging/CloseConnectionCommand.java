@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 
 /// `mainstay connection close`
 @Command(
-        name = "close",
+        name = "delete", aliases = "close",
         description =
                 "Closes a connection, or one of its channels. Unacked messages are requeued. Many clients reconnect automatically.",
         footerHeading = "%nExamples:%n",
@@ -43,7 +43,12 @@ final class CloseConnectionCommand extends AdminCommand {
     private boolean yes;
 
     @Override
-    protected int run(AdminClient client) {
+ protected String idsPath() {
+ return "/messaging/connections?";
+ }
+
+ @Override
+ protected int run(AdminClient client) {
         String target =
                 (channel == 0 ? "connection " : "channel " + channel + " of connection ")
                         + TextTable.text(id);

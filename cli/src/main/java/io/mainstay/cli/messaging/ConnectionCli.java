@@ -1,5 +1,6 @@
 package io.mainstay.cli.messaging;
 
+import io.mainstay.cli.Subcommands;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -7,14 +8,14 @@ import picocli.CommandLine.Option;
 @Command(
         name = "connection",
         description = "Manages client connections and their channels.",
-        subcommands = {
-            ListConnectionsCommand.class,
-            ShowConnectionCommand.class,
-            CloseConnectionCommand.class
-        },
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay connection list"})
+@Subcommands({
+            ListConnectionsCommand.class,
+            ShowConnectionCommand.class,
+            CloseConnectionCommand.class
+        })
 public final class ConnectionCli {
     @Option(
             names = {"-h", "--help"},

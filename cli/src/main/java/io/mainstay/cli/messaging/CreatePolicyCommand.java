@@ -12,8 +12,8 @@ import java.util.Map;
 
 /// `mainstay policy create`
 @Command(
-        name = "create",
-        description = "Creates or updates a policy.",
+        name = "create", aliases = "update",
+        description = "Creates a policy, or replaces the one with the same name.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay policy create limits ^orders --definition max-length=1000 --apply-to queues"

@@ -1,5 +1,6 @@
 package io.mainstay.cli.messaging;
 
+import io.mainstay.cli.CliJson;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.ExitCode;
 
@@ -14,7 +15,7 @@ import java.util.Map;
 
 /// `mainstay vhost create`
 @Command(
-        name = "create",
+        name = "create", aliases = "update",
         description = "Creates a virtual host, or updates its description and default queue type.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay vhost create orders --description shop"})
@@ -23,8 +24,8 @@ final class CreateVhostCommand extends MessagingAdminCommand {
     @Parameters(index = "0", paramLabel = "VHOST", description = "Name of the virtual host.")
     private String name = "";
 
-    @Option(names = "--description", paramLabel = "TEXT", description = "Free-form description.")
-    private String description = "";
+    @Option(names = "--description", paramLabel = "TEXT", description = "Free-form description (default: unchanged).")
+ private @Nullable String description;
 
     @Option(
             names = "--default-queue-type",
@@ -35,12 +36,23 @@ final class CreateVhostCommand extends MessagingAdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        Map<String, Object> body = new HashMap<>(Map.of("description", description));
+        Map<String, Object> body = new HashMap<>();
+ body.put("description", description == null ? currentDescription(client) : description);
         if (queueType != null) {
             body.put("defaultQueueType", queueType);
         }
         Object response = client.put("/messaging/vhosts/" + AdminClient.encodeSegment(name), body);
         printResult(response, "virtual host " + name + " created or updated");
         return ExitCode.OK;
+    }
+
+    /// The admin API clears a description that the request omits.
+    private String currentDescription(AdminClient client) {
+        for (Object vhost : CliJson.list(client.get("/messaging/vhosts"), "items")) {
+            if (name.equals(CliJson.member(vhost, "name")) && CliJson.member(vhost, "description") instanceof String current) {
+                return current;
+            }
+        }
+        return "";
     }
 }

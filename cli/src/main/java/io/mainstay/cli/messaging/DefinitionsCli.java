@@ -1,5 +1,6 @@
 package io.mainstay.cli.messaging;
 
+import io.mainstay.cli.Subcommands;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -7,10 +8,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "definitions",
         description = "Exports and imports users and topology in RabbitMQ's definitions format.",
-        subcommands = {ExportDefinitionsCommand.class, ImportDefinitionsCommand.class},
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay definitions import rabbitmq-export.json"})
+@Subcommands({ExportDefinitionsCommand.class, ImportDefinitionsCommand.class})
 public final class DefinitionsCli {
     @Option(
             names = {"-h", "--help"},

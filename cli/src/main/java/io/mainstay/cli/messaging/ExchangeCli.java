@@ -1,5 +1,6 @@
 package io.mainstay.cli.messaging;
 
+import io.mainstay.cli.Subcommands;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -7,15 +8,15 @@ import picocli.CommandLine.Option;
 @Command(
         name = "exchange",
         description = "Manages exchanges, which route messages to queues.",
-        subcommands = {
+        synopsisSubcommandLabel = "COMMAND",
+        footerHeading = "%nExamples:%n",
+        footer = {"  mainstay exchange list"})
+@Subcommands({
             ListExchangesCommand.class,
             ShowExchangeCommand.class,
             CreateExchangeCommand.class,
             DeleteExchangeCommand.class
-        },
-        synopsisSubcommandLabel = "COMMAND",
-        footerHeading = "%nExamples:%n",
-        footer = {"  mainstay exchange list"})
+        })
 public final class ExchangeCli {
     @Option(
             names = {"-h", "--help"},

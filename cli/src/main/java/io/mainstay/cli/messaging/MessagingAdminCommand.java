@@ -18,11 +18,7 @@ abstract class MessagingAdminCommand extends AdminCommand {
         return "?vhost=" + AdminClient.encodeSegment(vhost);
     }
 
-    @Override
-    protected final String idsPath() {
-        return "/messaging/connections?";
-    }
-
+    
     /// Returns the path of a collection, or of an action that takes no name.
     final String path(String kind) {
         return "/messaging/" + kind + "?vhost=" + AdminClient.encodeSegment(vhost);

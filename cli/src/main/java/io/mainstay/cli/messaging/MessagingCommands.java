@@ -9,10 +9,7 @@ public final class MessagingCommands {
 
     private MessagingCommands() {}
 
-    public static CommandLine addTo(CommandLine root) {
-        return addTo(new CommandTree(root, null)).root();
-    }
-
+    
     public static CommandTree addTo(CommandTree tree) {
         return tree.add("queue", QueueCli::new)
                 .add("exchange", ExchangeCli::new)

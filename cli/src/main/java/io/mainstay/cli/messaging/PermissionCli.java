@@ -1,5 +1,6 @@
 package io.mainstay.cli.messaging;
 
+import io.mainstay.cli.Subcommands;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -7,15 +8,15 @@ import picocli.CommandLine.Option;
 @Command(
         name = "permission",
         description = "Manages the permissions of users in virtual hosts.",
-        subcommands = {
+        synopsisSubcommandLabel = "COMMAND",
+        footerHeading = "%nExamples:%n",
+        footer = {"  mainstay permission list --user root"})
+@Subcommands({
             ListPermissionsCommand.class,
             ShowPermissionCommand.class,
             CreatePermissionCommand.class,
             DeletePermissionCommand.class
-        },
-        synopsisSubcommandLabel = "COMMAND",
-        footerHeading = "%nExamples:%n",
-        footer = {"  mainstay permission list --user root"})
+        })
 public final class PermissionCli {
     @Option(
             names = {"-h", "--help"},

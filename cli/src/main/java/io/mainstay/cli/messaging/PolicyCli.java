@@ -1,5 +1,6 @@
 package io.mainstay.cli.messaging;
 
+import io.mainstay.cli.Subcommands;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -7,15 +8,15 @@ import picocli.CommandLine.Option;
 @Command(
         name = "policy",
         description = "Manages policies for queues and exchanges.",
-        subcommands = {
+        synopsisSubcommandLabel = "COMMAND",
+        footerHeading = "%nExamples:%n",
+        footer = {"  mainstay policy list"})
+@Subcommands({
             ListPoliciesCommand.class,
             ShowPolicyCommand.class,
             CreatePolicyCommand.class,
             DeletePolicyCommand.class
-        },
-        synopsisSubcommandLabel = "COMMAND",
-        footerHeading = "%nExamples:%n",
-        footer = {"  mainstay policy list"})
+        })
 public final class PolicyCli {
     @Option(
             names = {"-h", "--help"},

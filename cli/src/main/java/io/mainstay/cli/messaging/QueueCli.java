@@ -1,5 +1,6 @@
 package io.mainstay.cli.messaging;
 
+import io.mainstay.cli.Subcommands;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -7,17 +8,17 @@ import picocli.CommandLine.Option;
 @Command(
         name = "queue",
         description = "Manages queues.",
-        subcommands = {
+        synopsisSubcommandLabel = "COMMAND",
+        footerHeading = "%nExamples:%n",
+        footer = {"  mainstay queue list"})
+@Subcommands({
             ListQueuesCommand.class,
             ShowQueueCommand.class,
             CreateQueueCommand.class,
             DeleteQueueCommand.class,
             PurgeQueueCommand.class,
             MoveMessagesCommand.class
-        },
-        synopsisSubcommandLabel = "COMMAND",
-        footerHeading = "%nExamples:%n",
-        footer = {"  mainstay queue list"})
+        })
 public final class QueueCli {
     @Option(
             names = {"-h", "--help"},

@@ -1,5 +1,6 @@
 package io.mainstay.cli.messaging;
 
+import io.mainstay.cli.ListItemFinder;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;

@@ -1,5 +1,6 @@
 package io.mainstay.cli.messaging;
 
+import io.mainstay.cli.Subcommands;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -7,14 +8,14 @@ import picocli.CommandLine.Option;
 @Command(
         name = "limit",
         description = "Manages the messaging limits of users: max-connections and max-channels.",
-        subcommands = {
-            ListUserLimitsCommand.class,
-            SetLimitCommand.OfUser.class,
-            ClearLimitCommand.OfUser.class
-        },
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay user limit set orders-service max-channels 100 --user root"})
+@Subcommands({
+            ListUserLimitsCommand.class,
+            ShowLimitCommand.OfUser.class, SetLimitCommand.OfUser.class,
+            ClearLimitCommand.OfUser.class
+        })
 public final class UserLimitCli {
     @Option(
             names = {"-h", "--help"},

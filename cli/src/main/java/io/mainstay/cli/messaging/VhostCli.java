@@ -1,5 +1,6 @@
 package io.mainstay.cli.messaging;
 
+import io.mainstay.cli.Subcommands;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -7,16 +8,16 @@ import picocli.CommandLine.Option;
 @Command(
         name = "vhost",
         description = "Manages virtual hosts.",
-        subcommands = {
+        synopsisSubcommandLabel = "COMMAND",
+        footerHeading = "%nExamples:%n",
+        footer = {"  mainstay vhost list"})
+@Subcommands({
             ListVhostsCommand.class,
             ShowVhostCommand.class,
             CreateVhostCommand.class,
             DeleteVhostCommand.class,
             VhostLimitCli.class
-        },
-        synopsisSubcommandLabel = "COMMAND",
-        footerHeading = "%nExamples:%n",
-        footer = {"  mainstay vhost list"})
+        })
 public final class VhostCli {
     @Option(
             names = {"-h", "--help"},

@@ -1,5 +1,6 @@
 package io.mainstay.cli.messaging;
 
+import io.mainstay.cli.Subcommands;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -7,14 +8,14 @@ import picocli.CommandLine.Option;
 @Command(
         name = "limit",
         description = "Manages the limits of virtual hosts: max-connections and max-queues.",
-        subcommands = {
-            ListVhostLimitsCommand.class,
-            SetLimitCommand.OfVhost.class,
-            ClearLimitCommand.OfVhost.class
-        },
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay vhost limit set shop max-queues 100 --user root"})
+@Subcommands({
+            ListVhostLimitsCommand.class,
+            ShowLimitCommand.OfVhost.class, SetLimitCommand.OfVhost.class,
+            ClearLimitCommand.OfVhost.class
+        })
 public final class VhostLimitCli {
     @Option(
             names = {"-h", "--help"},

@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 
 /// `mainstay registry cancel`
 @Command(
-        name = "cancel",
+        name = "delete", aliases = "cancel",
         description =
                 "Deregisters an instance. A live client registers again on its next heartbeat.",
         footerHeading = "%nExamples:%n",

@@ -23,7 +23,7 @@ import java.util.Set;
 
 /// `mainstay registry instances`
 @Command(
-        name = "instances",
+        name = "list", aliases = "instances",
         description =
                 "Lists the instances of one service or of all, with their last heartbeat and remaining lease.",
         footerHeading = "%nExamples:%n",

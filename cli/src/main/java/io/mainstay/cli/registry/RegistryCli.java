@@ -1,5 +1,6 @@
 package io.mainstay.cli.registry;
 
+import io.mainstay.cli.Subcommands;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -7,7 +8,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "registry",
         description = "Manages the service registry: services, instances and leases.",
-        subcommands = {
+        synopsisSubcommandLabel = "COMMAND",
+        footerHeading = "%nExamples:%n",
+        footer = {"  mainstay registry services", "  mainstay registry watch"})
+@Subcommands({
             ListNamespacesCommand.class,
             ListServicesCommand.class,
             ListInstancesCommand.class,
@@ -20,10 +24,7 @@ import picocli.CommandLine.Option;
             SetInstanceWeightCommand.class,
             EvictionProtectionCommand.class,
             EvictProtectedInstancesCommand.class
-        },
-        synopsisSubcommandLabel = "COMMAND",
-        footerHeading = "%nExamples:%n",
-        footer = {"  mainstay registry services", "  mainstay registry watch"})
+        })
 public final class RegistryCli {
     @Option(
             names = {"-h", "--help"},

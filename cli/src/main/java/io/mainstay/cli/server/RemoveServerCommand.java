@@ -7,13 +7,13 @@ import picocli.CommandLine.Parameters;
 
 import java.io.PrintWriter;
 
-/// `mainstay server remove`
+/// `mainstay server delete`
 @Command(
-        name = "remove",
+        name = "delete",
         description =
                 "Removes a saved server and its stored token. The token stays valid on the node.",
         footerHeading = "%nExamples:%n",
-        footer = {"  mainstay server remove prod"})
+        footer = {"  mainstay server delete prod"})
 final class RemoveServerCommand extends AbstractSavedServerCommand {
 
     @Parameters(paramLabel = "SERVER", description = "Name of the saved server.")

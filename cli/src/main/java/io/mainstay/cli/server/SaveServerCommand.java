@@ -11,16 +11,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `mainstay server save`
+/// `mainstay server create`
 @Command(
-        name = "save",
+        name = "create", aliases = {"update", "save"},
         description =
                 "Saves --server, --token, --user and --ca under a name that --server accepts. Verifies the credentials with the node first. Passwords"
                         + " are not saved; tokens are, in a file that only you can read.",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mainstay server save prod --server https://10.0.0.5:8700 --ca ca.pem --user ann",
-            "  MAINSTAY_TOKEN=$(cat token) mainstay server save prod --server https://10.0.0.5:8700 --use"
+            "  mainstay server create prod --server https://10.0.0.5:8700 --ca ca.pem --user ann",
+            "  MAINSTAY_TOKEN=$(cat token) mainstay server create prod --server https://10.0.0.5:8700 --use"
         })
 final class SaveServerCommand extends AdminCommand {
 

@@ -1,5 +1,6 @@
 package io.mainstay.cli.server;
 
+import io.mainstay.cli.Subcommands;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -7,18 +8,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "server",
         description = "Manages saved servers: named connection profiles for nodes.",
-        subcommands = {
-            SaveServerCommand.class,
-            ListServersCommand.class,
-            UseServerCommand.class,
-            RemoveServerCommand.class
-        },
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mainstay server save prod --server https://10.0.0.5:8700 --user ann",
+            "  mainstay server create prod --server https://10.0.0.5:8700 --user ann",
             "  mainstay status --server prod"
         })
+@Subcommands({ListServersCommand.class, ShowServerCommand.class, SaveServerCommand.class, RemoveServerCommand.class, UseServerCommand.class})
 public final class SavedServerCli {
     @Option(
             names = {"-h", "--help"},

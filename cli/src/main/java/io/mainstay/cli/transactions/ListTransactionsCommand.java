@@ -32,7 +32,7 @@ final class ListTransactionsCommand extends AdminCommand {
     private boolean open;
 
     @Option(
-            names = "--held-up",
+            names = {"--stalled", "--held-up"},
             description = "Only stalled transactions: a branch call had no result.")
     private boolean stalled;
 

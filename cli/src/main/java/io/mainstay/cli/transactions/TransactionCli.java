@@ -1,5 +1,6 @@
 package io.mainstay.cli.transactions;
 
+import io.mainstay.cli.Subcommands;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -7,7 +8,14 @@ import picocli.CommandLine.Option;
 @Command(
         name = "transaction",
         description = "Inspects distributed transactions, and repairs stalled ones.",
-        subcommands = {
+        synopsisSubcommandLabel = "COMMAND",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  mainstay transaction list --parked",
+            "  mainstay transaction show order-4711",
+            "  mainstay transaction retry --all"
+        })
+@Subcommands({
             ListTransactionsCommand.class,
             ShowTransactionCommand.class,
             RetryTransactionCommand.class,
@@ -15,13 +23,6 @@ import picocli.CommandLine.Option;
             SkipBranchCommand.class,
             StopTransactionCommand.class,
             ListDiscrepanciesCommand.class
-        },
-        synopsisSubcommandLabel = "COMMAND",
-        footerHeading = "%nExamples:%n",
-        footer = {
-            "  mainstay transaction list --parked",
-            "  mainstay transaction show order-4711",
-            "  mainstay transaction retry --all"
         })
 public final class TransactionCli {
     @Option(

@@ -7,14 +7,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `mainstay user token add`
+/// `mainstay user token create`
 @Command(
-        name = "add",
+        name = "create",
         description = "Creates an API token and prints it once.",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mainstay user token add deploy ci --user root",
-            "  mainstay user token add deploy ci --replace --user root"
+            "  mainstay user token create deploy ci --user root",
+            "  mainstay user token create deploy ci --replace --user root"
         })
 final class AddTokenCommand extends UserAdminCommand {
 

@@ -17,17 +17,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// `mainstay user add`
+/// `mainstay user create`
 @Command(
-        name = "add",
+        name = "create",
         description =
                 "Adds a user. The first user is an ADMIN. Any role except CLIENT turns on authentication for all listeners, except those opened with 'mainstay access open'. Lists the clients that will be rejected, and prompts for confirmation on a terminal.",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mainstay user add root                                the first user",
-            "  mainstay user add orders --role service --user root   for an application",
-            "  mainstay user add shop --role service --namespace team-a --user root",
-            "  MAINSTAY_NEW_PASSWORD=... mainstay user add ann --role viewer --user root",
+            "  mainstay user create root                             the first user",
+            "  mainstay user create orders --role service --user root  for an application",
+            "  mainstay user create shop --role service --namespace team-a --user root",
+            "  MAINSTAY_NEW_PASSWORD=... mainstay user create ann --role viewer --user root",
             "",
             "The password comes from --prompt or MAINSTAY_NEW_PASSWORD. Otherwise a random one is generated and printed once."
         })

@@ -7,12 +7,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `mainstay user token remove`
+/// `mainstay user token delete`
 @Command(
-        name = "remove",
+        name = "delete",
         description = "Revokes a token. Clients that use it are rejected from then on.",
         footerHeading = "%nExamples:%n",
-        footer = {"  mainstay user token remove deploy ci --yes --user root"})
+        footer = {"  mainstay user token delete deploy ci --yes --user root"})
 final class RemoveTokenCommand extends UserAdminCommand {
 
     @Parameters(index = "0", paramLabel = "USER", description = "Owner of the token.")

@@ -7,13 +7,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `mainstay user remove`
+/// `mainstay user delete`
 @Command(
-        name = "remove",
+        name = "delete",
         description =
                 "Removes a user with all tokens, permissions and limits. The last ADMIN can be removed only when no other user remains.",
         footerHeading = "%nExamples:%n",
-        footer = {"  mainstay user remove ann --yes --user root"})
+        footer = {"  mainstay user delete ann --yes --user root"})
 final class RemoveUserCommand extends UserAdminCommand {
 
     @Parameters(paramLabel = "NAME", description = "Name of the user.")

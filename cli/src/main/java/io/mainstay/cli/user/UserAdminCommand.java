@@ -1,5 +1,9 @@
 package io.mainstay.cli.user;
 
+import java.util.LinkedHashMap;
+import java.util.ArrayList;
+import java.util.Map;
+import io.mainstay.cli.ListItemFinder;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
@@ -46,5 +50,24 @@ abstract class UserAdminCommand extends AdminCommand {
     static String secretLine(@Nullable Object response, String field, String label) {
         Object secret = CliJson.member(response, field);
         return secret == null ? "" : "\n" + label + ", shown this once: " + TextTable.text(secret);
+    }
+
+    /// Returns one item per token of a user from the admin API.
+    static List<Object> tokensOf(@Nullable Object user) {
+        List<Object> tokens = new ArrayList<>();
+        for (Object label : CliJson.list(user, "tokens")) {
+            Map<String, @Nullable Object> token = new LinkedHashMap<>();
+            token.put("user", CliJson.member(user, "name"));
+            token.put("label", label);
+            token.put("role", CliJson.member(user, "role"));
+            token.put("namespaces", CliJson.member(user, "namespaces"));
+            tokens.add(token);
+        }
+        return tokens;
+    }
+
+    /// @throws CliException if the user or the token does not exist
+    static Object findToken(AdminClient client, String name, String label) {
+        return ListItemFinder.find(tokensOf(client.get(userPath(name))), "token " + label + " of user " + name, token -> label.equals(CliJson.member(token, "label")));
     }
 }

@@ -1,5 +1,6 @@
 package io.mainstay.cli.user;
 
+import io.mainstay.cli.Subcommands;
 import io.mainstay.cli.messaging.UserLimitCli;
 
 import picocli.CommandLine.Command;
@@ -9,24 +10,14 @@ import picocli.CommandLine.Option;
 @Command(
         name = "user",
         description = "Manages users, roles and API tokens.",
-        subcommands = {
-            AddUserCommand.class,
-            ListUsersCommand.class,
-            ShowUserCommand.class,
-            SetUserRoleCommand.class,
-            SetUserNamespacesCommand.class,
-            ChangePasswordCommand.class,
-            RemoveUserCommand.class,
-            UserTokenCli.class,
-            UserLimitCli.class
-        },
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mainstay user add root                        the first user of a node on loopback",
+            "  mainstay user create root                     the first user of a node on loopback",
             "  mainstay user init --data /var/lib/mainstay   the first user of a stopped node",
             "  mainstay user list --user root"
         })
+@Subcommands({ListUsersCommand.class, ShowUserCommand.class, AddUserCommand.class, UpdateUserCommand.class, RemoveUserCommand.class, SetUserRoleCommand.class, SetUserNamespacesCommand.class, ChangePasswordCommand.class, UserTokenCli.class, UserLimitCli.class})
 public final class UserCli {
     @Option(
             names = {"-h", "--help"},

@@ -1,5 +1,6 @@
 package io.mainstay.cli.user;
 
+import io.mainstay.cli.Subcommands;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -8,13 +9,13 @@ import picocli.CommandLine.Option;
         name = "token",
         description =
                 "Manages API tokens for programs. A token has the permissions of its user and can be revoked individually.",
-        subcommands = {AddTokenCommand.class, RemoveTokenCommand.class},
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mainstay user token add deploy ci --user root",
+            "  mainstay user token create deploy ci --user root",
             "  MAINSTAY_TOKEN=... mainstay registry services"
         })
+@Subcommands({ListTokensCommand.class, ShowTokenCommand.class, AddTokenCommand.class, RotateTokenCommand.class, RemoveTokenCommand.class})
 final class UserTokenCli {
     @Option(
             names = {"-h", "--help"},

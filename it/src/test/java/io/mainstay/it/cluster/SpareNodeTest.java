@@ -120,7 +120,7 @@ class SpareNodeTest {
                 four.kill();
                 awaitMoving(two, "Itisaway:theymoveonwhenitisback.");
                 assertThat(runCli(two, "cluster", "status").out())
-                        .contains("mainstay cluster move-copies one --undo");
+                        .contains("mainstay cluster move-replicas one --undo");
                 four.restart();
                 awaitHalfWay(two);
                 one.kill();

@@ -73,7 +73,7 @@ record ReplicaMoveProgress(ClusterStatusSnapshot snapshot, int from, int to) {
                     .formatted(source, isReachable(from) ? "" : " when it is back");
         }
         String undo =
-                "To cancel the move: mainstay cluster move-copies %s --undo"
+                "To cancel the move: mainstay cluster move-replicas %s --undo"
                         .formatted(ClusterStatusSnapshot.commandLineName(snapshot.names(), from));
         if (to == 0) {
             return "The replicas of %s are waiting to move, but there is no target node yet. %s"

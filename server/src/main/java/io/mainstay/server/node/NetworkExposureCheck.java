@@ -31,7 +31,7 @@ final class NetworkExposureCheck {
         if (!config.isExposed()) {
             if (!access.isAuthRequired()) {
                 LOG.info(
-                        "No users exist, so every client on this machine has full access; 'mainstay user add NAME' creates an admin and enables authentication");
+                        "No users exist, so every client on this machine has full access; 'mainstay user create NAME' creates an admin and enables authentication");
             } else if (!unauthenticatedPorts(access).isEmpty()) {
                 LOG.info(
                         "Ports without authentication for clients on this machine: {}; 'mainstay access close' enables authentication on a port",

@@ -112,7 +112,7 @@ class ReplicaMovePlanTest {
                 .contains("n3 is unreachable");
         member(1, "", Map.of("copies", "elsewhere"));
         assertThat(ReplicaMovePlan.best(snapshot(0, 1, 2, 3), members).problem())
-                .contains("n1 are waiting to move", "mainstay cluster move-copies n1 --undo");
+                .contains("n1 are waiting to move", "mainstay cluster move-replicas n1 --undo");
         assertThat(ReplicaMovePlan.of(snapshot(0, 2, 3, 4), members, 2, 1).problem())
                 .as("that is over")
                 .isEmpty();
@@ -180,7 +180,7 @@ class ReplicaMovePlanTest {
                 .isEqualTo(
                         "The replicas of n1 are moving to n5, which has 0 of 1" + " raft groups.");
         assertThat(progress(5, 1, 2, 3).describe())
-                .contains("The target is unreachable", "mainstay cluster move-copies n1 --undo");
+                .contains("The target is unreachable", "mainstay cluster move-replicas n1 --undo");
         ReplicaMoveProgress over = progress(0, 1, 2, 3, 5);
         assertThat(over.isTransferComplete()).isTrue();
         assertThat(over.describe()).contains("n1, which releases its own.");

@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 record ScramCalls(AccessControl access) {
 
     private static final String UNKNOWN_USER =
-            "User does not exist; create it with 'mainstay user add'";
+            "User does not exist; create it with 'mainstay user create'";
     private static final String DUPLICATE_USER = "The request names the user more than once";
 
     void describe(KafkaCall call) {

@@ -1,21 +1,17 @@
-package io.mainstay.cli.messaging;
+package io.mainstay.cli;
 
-import io.mainstay.cli.CliException;
-import io.mainstay.cli.CliJson;
-import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.function.Predicate;
 
 /// Finds one item in a list response, for resources that the admin API cannot fetch by name.
-final class ListItemFinder {
+public final class ListItemFinder {
 
     private ListItemFinder() {}
 
     /// @param description names the item in the not-found error
-    static Object find(@Nullable Object response, String description, Predicate<Object> matches) {
+    public static Object find(@Nullable Object response, String description, Predicate<Object> matches) {
         for (Object item : CliJson.list(response, "items")) {
             if (matches.test(item)) {
                 return item;

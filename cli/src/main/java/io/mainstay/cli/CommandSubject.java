@@ -1,0 +1,48 @@
+package io.mainstay.cli;
+
+import java.util.List;
+import java.util.ArrayList;
+import picocli.CommandLine;
+
+/// The subjects by which `mainstay --help` and the command reference group the top-level commands.
+public enum CommandSubject {
+    NODES("Nodes and cluster", "start status cluster config doctor backup restore journal"),
+    SERVICES("Service registry and gateway", "registry route"),
+    QUEUES("Queues", "queue exchange binding vhost policy connection definitions publish peek consume tail"),
+    TOPICS("Topics", "topic group"),
+    TRANSACTIONS("Transactions and jobs", "transaction job"),
+    COORDINATION("Coordination", "znode lock elect semaphore locks counter filter cache ids"),
+    SECURITY("Security", "user permission access"),
+    TOOLS("Command line", "server completion version");
+
+    private final String title;
+    private final String commands;
+
+    CommandSubject(String title, String commands) {
+        this.title = title;
+        this.commands = commands;
+    }
+
+    public String title() {
+        return title;
+    }
+
+    /// Returns the subcommands of `root` that belong to this subject, in the order of the help.
+    public List<CommandLine> commandsOf(CommandLine root) {
+        List<CommandLine> found = new ArrayList<>();
+        for (String name : commands.split(" ", -1)) {
+            CommandLine command = root.getSubcommands().get(name);
+            if (command != null) {
+                found.add(command);
+            }
+        }
+        return found;
+    }
+
+    /// Returns the first sentence of a command's description.
+    public static String summary(CommandLine command) {
+        String description = command.getCommandSpec().usageMessage().description()[0];
+        int end = description.indexOf(". ");
+        return end < 0 ? description : description.substring(0, end + 1);
+    }
+}
