@@ -30,7 +30,10 @@ public class MainstayClientProperties {
     /// Bearer token, as an alternative to user name and password.
     private @Nullable String token;
 
-    /// Heartbeat interval, at least 100 ms.
+    /// Heartbeat interval, at least 100 ms. Defaults to 1 second.
+    private @Nullable Duration heartbeat;
+
+    /// Alias of mainstay.client.heartbeat, which wins if both are set.
     private Duration beat = Duration.ofSeconds(1);
 
     /// Time without a heartbeat after which the node considers this process dead.
@@ -82,7 +85,7 @@ public class MainstayClientProperties {
                         .addresses(addresses)
                         .namespace(namespace)
                         .credentials(credentials())
-                        .beat(beat)
+                        .beat(getHeartbeat())
                         .lease(lease)
                         .grace(grace)
                         .maxBackOff(maxBackOff)
@@ -151,7 +154,15 @@ public class MainstayClientProperties {
         this.token = token;
     }
 
-    public Duration getBeat() {
+    public Duration getHeartbeat() {
+ return heartbeat != null ? heartbeat : beat;
+ }
+
+ public void setHeartbeat(Duration heartbeat) {
+ this.heartbeat = heartbeat;
+ }
+
+ public Duration getBeat() {
         return beat;
     }
 

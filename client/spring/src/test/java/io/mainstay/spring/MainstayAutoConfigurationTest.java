@@ -185,4 +185,16 @@ class MainstayAutoConfigurationTest {
                                         .rootCause()
                                         .hasMessageContaining("both set"));
     }
+
+    @Test
+    void heartbeatPropertyWinsOverItsAlias() {
+        assertHeartbeatMs(1_000);
+        assertHeartbeatMs(300, "mainstay.client.heartbeat=300ms");
+        assertHeartbeatMs(400, "mainstay.client.beat=400ms");
+        assertHeartbeatMs(300, "mainstay.client.heartbeat=300ms", "mainstay.client.beat=400ms");
+    }
+
+    private void assertHeartbeatMs(long expected, String... properties) {
+        application.withPropertyValues(properties).run(context -> assertThat(context.getBean(MainstayClientProperties.class).options().build().beat()).hasMillis(expected));
+    }
 }

@@ -105,7 +105,7 @@ public final class LockClient implements AutoCloseable {
     ///
     /// @param size the number of parties; all clients must pass the same value
     /// @return empty if too few parties arrived in time
-    public Optional<HeldLock> tryMeet(String barrier, int size, Duration wait)
+    public Optional<HeldLock> tryBarrier(String barrier, int size, Duration wait)
             throws InterruptedException {
         return take("barrier:" + barrier, 0, size, wait.toMillis());
     }
@@ -163,7 +163,7 @@ public final class LockClient implements AutoCloseable {
     ///
     /// @param expected the expected total number of keys, at most 5 million
     /// @param keys at most 10,000 per call
-    public void remember(String filter, int expected, Collection<String> keys)
+    public void addToFilter(String filter, int expected, Collection<String> keys)
             throws InterruptedException {
         String all =
                 keys.stream()
@@ -178,7 +178,7 @@ public final class LockClient implements AutoCloseable {
 
     /// Whether a key may have been added to a Bloom filter. There are no false negatives and 1 %
     /// false positives.
-    public boolean mayKnow(String filter, String key) throws InterruptedException {
+    public boolean mightContain(String filter, String key) throws InterruptedException {
         Response response =
                 api.call(
                         "GET",
@@ -281,5 +281,20 @@ public final class LockClient implements AutoCloseable {
         if (session != null) {
             session.close();
         }
+    }
+
+    /// Alias of [#tryBarrier].
+    public Optional<HeldLock> tryMeet(String barrier, int size, Duration wait) throws InterruptedException {
+        return tryBarrier(barrier, size, wait);
+    }
+
+    /// Alias of [#addToFilter].
+    public void remember(String filter, int expected, Collection<String> keys) throws InterruptedException {
+        addToFilter(filter, expected, keys);
+    }
+
+    /// Alias of [#mightContain].
+    public boolean mayKnow(String filter, String key) throws InterruptedException {
+        return mightContain(filter, key);
     }
 }

@@ -77,7 +77,7 @@ public final class PolicyRules {
                 "filter size. Valid range is 16-255");
         register("initial-cluster-size", ArgumentValidators::notNegative, "cluster size");
         register("target-group-size", ArgumentValidators::notNegative, "target group size");
-        register(ReplicaCountRules.POLICY_KEY, ArgumentValidators::positive, "number of copies");
+        register(ReplicaCountRules.POLICY_KEY, ArgumentValidators::positive, "number of replicas");
         register(
                 "queue-leader-locator",
                 ArgumentValidators.oneOf("", "client-local", "balanced", "random", "least-leaders"),

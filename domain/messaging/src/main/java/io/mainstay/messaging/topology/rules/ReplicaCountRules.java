@@ -15,7 +15,8 @@ import java.util.Set;
 /// queue's arguments decide, or else the policy that is effective when it is declared.
 public final class ReplicaCountRules {
 
-    static final String ARGUMENT = "x-copies";
+    /// The stored name; see [ReplicasArgumentAlias].
+ static final String ARGUMENT = "x-copies";
     static final String POLICY_KEY = "copies";
 
     private static final String LOCATOR = "queue-leader-locator";

@@ -1,5 +1,6 @@
 package io.mainstay.messaging.topology.service;
 
+import io.mainstay.messaging.topology.rules.ReplicasArgumentAlias;
 import io.mainstay.kernel.group.CommandBatcher;
 import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
 import io.mainstay.kernel.group.MachineId;
@@ -94,10 +95,20 @@ public final class TopologyService implements Topology {
 
     @Override
     public CompletableFuture<TopologyOutcome> change(TopologyChange request) {
-        TopologyChange change =
-                request instanceof DeclareQueue queue
-                        ? QueueRules.withDefaultType(queue, view().vhost(queue.vhost()))
-                        : request;
+        return request instanceof DeclareQueue queue ? declareQueue(queue) : validateAndPropose(request);
+    }
+
+    private CompletableFuture<TopologyOutcome> declareQueue(DeclareQueue request) {
+        VhostView vhost = view().vhost(request.vhost());
+        Rejected conflict = ReplicasArgumentAlias.validate(request, vhost);
+        if (conflict != null) {
+            return CompletableFuture.completedFuture(conflict);
+        }
+        DeclareQueue normalized = ReplicasArgumentAlias.normalize(request, vhost);
+        return validateAndPropose(QueueRules.withDefaultType(normalized, vhost)).thenApply(outcome -> ReplicasArgumentAlias.reword(request, outcome));
+    }
+
+    private CompletableFuture<TopologyOutcome> validateAndPropose(TopologyChange change) {
         Rejected rejection = TopologyChangeRules.validate(change);
         if (rejection != null) {
             return CompletableFuture.completedFuture(compareWithExisting(change, rejection));

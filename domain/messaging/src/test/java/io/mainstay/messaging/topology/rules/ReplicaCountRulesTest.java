@@ -1,5 +1,6 @@
 package io.mainstay.messaging.topology.rules;
 
+import io.mainstay.messaging.api.QueueView;
 import static io.mainstay.messaging.topology.TopologyFixture.VHOST;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -69,5 +70,23 @@ class ReplicaCountRulesTest {
                         ReplicaCountRules.isClientLocal(
                                 queue(Map.of("x-queue-leader-locator", "client-local")), vhost()))
                 .isTrue();
+    }
+
+    @Test
+    void replicasArgumentSetsTheReplicaCount() {
+        DeclareQueue request = ReplicasArgumentAlias.normalize(queue(Map.of("x-replicas", 1)), vhost());
+
+        assertThat(ReplicaCountRules.isSingleReplica(request, vhost())).isTrue();
+    }
+
+    @Test
+    void queueWhoseReplicasArgumentWasStoredAsUnknownCanBeRedeclared() {
+        DeclareQueue original = queue(Map.of("x-replicas", 1));
+        apply(original);
+        QueueView existing = Objects.requireNonNull(vhost().queue("orders"));
+
+        assertThat(EquivalenceRules.compare(existing, ReplicasArgumentAlias.normalize(original, vhost()))).isNull();
+        DeclareQueue changed = ReplicasArgumentAlias.normalize(queue(Map.of("x-replicas", 3)), vhost());
+        assertThat(EquivalenceRules.compare(existing, changed)).isNotNull();
     }
 }

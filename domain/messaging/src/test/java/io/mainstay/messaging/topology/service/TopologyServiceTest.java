@@ -1,5 +1,6 @@
 package io.mainstay.messaging.topology.service;
 
+import java.util.Map;
 import static io.mainstay.messaging.topology.TopologyFixture.VHOST;
 import static io.mainstay.messaging.topology.TopologyFixture.bind;
 import static io.mainstay.messaging.topology.TopologyFixture.declare;
@@ -144,5 +145,28 @@ class TopologyServiceTest {
                         Rejected.class,
                         rejection -> assertThat(rejection.reason()).isEqualTo(Reason.UNAVAILABLE));
         assertThat(get(topology.onConnectionClosed("c1"))).isInstanceOf(Rejected.class);
+    }
+
+    private static DeclareQueue orders(Map<String, Object> arguments) {
+        return new DeclareQueue(VHOST, "orders", true, false, "", new FieldTable(arguments));
+    }
+
+    @Test
+    void replicasArgumentIsStoredUnderItsReleasedNameAndIsEquivalentToIt() throws Exception {
+        Done declared = (Done) change(orders(Map.of("x-replicas", 3)));
+
+        assertThat(declared.queue().arguments().values()).isEqualTo(Map.of("x-copies", 3));
+        assertThat(change(orders(Map.of("x-replicas", 3L)))).isInstanceOf(Done.class);
+        assertThat(change(orders(Map.of("x-copies", 3)))).isInstanceOf(Done.class);
+        assertThat(change(orders(Map.of("x-copies", 3, "x-replicas", 3L)))).isInstanceOf(Done.class);
+        assertThat(((Rejected) change(orders(Map.of("x-replicas", 1)))).message()).startsWith("inequivalent arg 'x-replicas'");
+        assertThat(((Rejected) change(orders(Map.of("x-copies", 1)))).message()).startsWith("inequivalent arg 'x-copies'");
+    }
+
+    @Test
+    void invalidOrContradictoryReplicasArgumentIsRejected() throws Exception {
+        assertThat(((Rejected) change(orders(Map.of("x-replicas", 0)))).message()).startsWith("invalid arg 'x-replicas'");
+        assertThat(((Rejected) change(orders(Map.of("x-replicas", 3, "x-copies", 1)))).reason()).isEqualTo(Reason.PRECONDITION_FAILED);
+        assertThat(queues()).isEmpty();
     }
 }
