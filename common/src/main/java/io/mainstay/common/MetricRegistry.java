@@ -17,7 +17,7 @@ public interface MetricRegistry {
 
     /// @param name dot-separated words, starting with `mainstay.`
     /// @param unit `bytes`, `seconds`, or empty for a plain number
-    /// @param description the help text; empty if the name is enough
+    /// @param description the help text, a noun phrase; `ReferencePagesTest` fails for an empty one
     /// @param labels distinguish metrics with the same name
     record Metric(String name, String unit, String description, Map<String, String> labels) {
 

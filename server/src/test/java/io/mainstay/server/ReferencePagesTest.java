@@ -1,5 +1,15 @@
 package io.mainstay.server;
 
+import io.mainstay.server.MetricsReferencePage.Family;
+import io.mainstay.server.node.ServerNode;
+import java.nio.charset.StandardCharsets;
+import com.sun.net.httpserver.HttpServer;
+import java.net.InetSocketAddress;
+import java.io.InputStream;
+import java.net.URI;
+import org.junit.jupiter.api.io.TempDir;
+import java.util.stream.Stream;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.server.command.CommandReferencePage;
@@ -24,7 +34,8 @@ class ReferencePagesTest {
     private static void isUpToDate(String name, String page) throws IOException {
         Path file = DOCS.resolve(name);
         if (Boolean.getBoolean("mainstay.write-docs")) {
-            Files.writeString(file, page);
+            Files.createDirectories(file.getParent());
+ Files.writeString(file, page);
         }
         assertThat(file)
                 .as(
@@ -45,8 +56,39 @@ class ReferencePagesTest {
     }
 
     @Test
-    void theCommandPageIsUpToDate() throws IOException {
-        isUpToDate("reference/cli.md", CommandReferencePage.render(program()));
+    void theCommandPagesAreUpToDate() throws IOException {
+        Map<String, String> pages = CommandReferencePage.render(program());
+        for (Map.Entry<String, String> page : pages.entrySet()) {
+            isUpToDate("reference/" + page.getKey(), page.getValue());
+        }
+        try (Stream<Path> files = Files.list(DOCS.resolve("reference/cli"))) {
+            assertThat(files.map(file -> "cli/" + file.getFileName())).isSubsetOf(pages.keySet());
+        }
+    }
+
+    @Test
+    void everyMetricHasHelpAndTheMetricsPageIsUpToDate(@TempDir Path directory) throws Exception {
+        // Tracing has metrics of its own, and needs a collector's address.
+        HttpServer collector = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        collector.start();
+        String endpoint = "http://127.0.0.1:" + collector.getAddress().getPort();
+        try (ServerNode node = LoopbackNode.start(directory, Map.of("traces.otlp-endpoint", endpoint))) {
+            Map<String, Family> own = scrape(node, "http");
+            Map<String, Family> rabbitMq = scrape(node, "rabbitmq-metrics");
+            for (Map<String, Family> families : List.of(own, rabbitMq)) {
+                assertThat(families.keySet()).isNotEmpty().filteredOn(name -> families.get(name).help.isEmpty()).as("metrics without a help text").isEmpty();
+            }
+            isUpToDate("reference/metrics.md", MetricsReferencePage.render(own, rabbitMq));
+        } finally {
+            collector.stop(0);
+        }
+    }
+
+    private static Map<String, Family> scrape(ServerNode node, String listener) throws IOException {
+        int port = URI.create(node.addresses().get(listener)).getPort();
+        try (InputStream body = URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
+            return MetricsReferencePage.parse(new String(body.readAllBytes(), StandardCharsets.UTF_8));
+        }
     }
 
     @Test

@@ -1,39 +1,89 @@
 package io.mainstay.server.command;
 
+import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.CommonOptions;
+import io.mainstay.cli.CommandSubject;
+import picocli.CommandLine.Model.OptionSpec;
+import java.util.Map;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 
-import java.util.LinkedHashSet;
-
-/// Generates the Markdown reference page of all commands from their help texts.
+/// Generates the Markdown reference of the commands from their help texts: an index, and one page
+/// per top-level command.
 public final class CommandReferencePage {
+
+    private static final String INTRODUCTION =
+            """
+            # Command line
+
+            Generated from the help texts; `mainstay COMMAND --help` prints the same. `demo`, `test`, `bench`, `package` and
+            `install-client` exist only in a source checkout and have their own `--help`.
+
+            Resources share these verbs, where the operation exists:
+
+            | verb | alias | action |
+            |---|---|---|
+            | `list` | `ls` | Lists the resources. |
+            | `show` | `describe` | Shows one resource. |
+            | `create` | `add` | Creates a resource. |
+            | `update` | | Changes a resource. Where it is listed beside `create`, one command does both. |
+            | `delete` | `remove` | Deletes a resource. |
+            """;
 
     private CommandReferencePage() {}
 
-    public static String render(CommandLine root) {
-        StringBuilder page =
-                new StringBuilder(
-                        """
-                        # Commands
+    /// Returns the pages by their path, relative to `docs/reference`.
+    public static Map<String, String> render(CommandLine root) {
+        Map<String, String> pages = new LinkedHashMap<>();
+        StringBuilder index = new StringBuilder(INTRODUCTION);
+        for (CommandSubject subject : CommandSubject.values()) {
+            index.append("\n## ").append(subject.title()).append("\n\n| command | description |\n|---|---|\n");
+            for (CommandLine command : subject.commandsOf(root)) {
+                String path = "cli/" + command.getCommandName() + ".md";
+                appendRow(index, "[`" + command.getCommandName() + "`](" + path + ")", CommandSubject.summary(command));
+                pages.put(path, renderCommand(command));
+            }
+        }
+        appendCommonOptions(index, root);
+        index.append("\n## Exit codes\n\n| code | meaning |\n|---|---|\n");
+        ExitCode.descriptions().forEach((code, meaning) -> appendRow(index, "" + code, meaning));
+        pages.put("cli.md", index.toString());
+        return pages;
+    }
 
-                        Generated from the help texts of the commands; a test keeps it up to date. `demo`, `test` and `bench` belong to the
-                        script `./mainstay` and have their own `--help`.
-                        """);
-        add(page, root);
+    private static void appendCommonOptions(StringBuilder index, CommandLine root) {
+        index.append("\n## Common options\n\nEvery command accepts `-h` and `--help`. Its help names the sets below that it accepts.\n");
+        for (CommonOptions set : CommonOptions.values()) {
+            index.append("\n### ").append(set.title()).append("\n\n| option | description |\n|---|---|\n");
+            for (OptionSpec option : set.optionsIn(root)) {
+                String value = option.arity().max() == 0 ? "" : " " + option.paramLabel();
+                appendRow(index, "`" + String.join("`, `", option.names()) + value + "`", String.join(" ", option.description()));
+            }
+        }
+    }
+
+    private static void appendRow(StringBuilder table, String key, String description) {
+        table.append("| ").append(key).append(" | ").append(description).append(" |\n");
+    }
+
+    private static String renderCommand(CommandLine command) {
+        StringBuilder page = new StringBuilder("# " + command.getCommandSpec().qualifiedName());
+        page.append("\n\nGenerated from the help texts. See also the [common options](../cli.md#common-options) and [exit codes](../cli.md#exit-codes).\n");
+        appendUsage(page, command);
         return page.toString();
     }
 
-    private static void add(StringBuilder page, CommandLine command) {
-        String usage =
-                command.setUsageHelpAutoWidth(false)
-                        .setUsageHelpWidth(100)
-                        .getUsageMessage(Ansi.OFF);
-        page.append("\n## ").append(command.getCommandSpec().qualifiedName()).append("\n\n```\n");
+    private static void appendUsage(StringBuilder page, CommandLine command) {
+        String usage = command.setUsageHelpAutoWidth(false).setUsageHelpWidth(100).getUsageMessage(Ansi.OFF);
+        page.append("\n```\n");
         usage.lines().forEach(line -> page.append(line.stripTrailing()).append('\n'));
         page.append("```\n");
         for (CommandLine child : new LinkedHashSet<>(command.getSubcommands().values())) {
             if (!child.getCommandSpec().usageMessage().hidden()) {
-                add(page, child);
+                page.append("\n## ").append(child.getCommandSpec().qualifiedName()).append('\n');
+                appendUsage(page, child);
             }
         }
     }

@@ -1,0 +1,87 @@
+package io.mainstay.server;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.ArrayList;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Generates the Markdown reference page of the metrics from the scrapes of a running node.
+final class MetricsReferencePage {
+
+    private static final Pattern COMMENT = Pattern.compile("# (HELP|TYPE) (\\S+) ?(.*)");
+    private static final Pattern LABEL = Pattern.compile("(\\w+)=\"([^\"]*)\"");
+
+    /// The labels whose values are the same on every node.
+    private static final Set<String> FIXED_LABELS = Set.of("code", "end", "result", "state", "status");
+
+    /// One metric with all its samples.
+    static final class Family {
+        String type = "";
+        String help = "";
+        final Map<String, Set<String>> labels = new TreeMap<>();
+    }
+
+    private MetricsReferencePage() {}
+
+    /// Parses the Prometheus text format into families by name.
+    static Map<String, Family> parse(String scrape) {
+        Map<String, Family> families = new TreeMap<>();
+        Family family = new Family();
+        for (String line : scrape.lines().toList()) {
+            Matcher comment = COMMENT.matcher(line);
+            if (!comment.matches()) {
+                for (Matcher label = LABEL.matcher(line); label.find(); ) {
+                    family.labels.computeIfAbsent(label.group(1), _ -> new TreeSet<>()).add(label.group(2));
+                }
+                continue;
+            }
+            family = families.computeIfAbsent(comment.group(2), _ -> new Family());
+            if (comment.group(1).equals("TYPE")) {
+                family.type = comment.group(3);
+            } else {
+                family.help = comment.group(3).strip();
+            }
+        }
+        return families;
+    }
+
+    static String render(Map<String, Family> node, Map<String, Family> rabbitMq) {
+        Map<String, Family> own = new TreeMap<>(node);
+        own.keySet().removeIf(name -> !name.startsWith("mainstay_"));
+        return """
+                # Metrics
+
+                Generated from the metrics of a running node. [Monitoring](../operations/monitoring.md) describes scraping, alerts and
+                dashboards. A description that begins with "Whether" has the value 1 or 0.
+
+                ## Node metrics
+
+                `GET /metrics` on the admin port (8700) serves these, and Micrometer's `jvm_*`, `process_*` and `system_*` metrics.
+                Names that clients choose are never labels. `mainstay_traces_*` exist only while tracing is on.
+
+                %s
+                ## RabbitMQ-compatible metrics
+
+                `GET /metrics` on port 15692 serves these, with the names of RabbitMQ's Prometheus plugin. For metrics per queue, see the
+                [management API](protocols/rabbitmq-management.md#prometheus-metrics).
+
+                %s\
+                """.formatted(table(own), table(rabbitMq));
+    }
+
+    private static String table(Map<String, Family> families) {
+        StringBuilder table = new StringBuilder("| metric | type | labels | description |\n|---|---|---|---|\n");
+        families.forEach((name, family) -> table.append("| `%s` | %s | %s | %s |\n".formatted(name, family.type, labels(family), family.help.replaceFirst("\\.$", ""))));
+        return table.toString();
+    }
+
+    private static String labels(Family family) {
+        List<String> labels = new ArrayList<>();
+        family.labels.forEach((name, values) -> labels.add("`" + name + "`" + (FIXED_LABELS.contains(name) ? " (" + String.join(", ", values) + ")" : "")));
+        return String.join(", ", labels);
+    }
+}
