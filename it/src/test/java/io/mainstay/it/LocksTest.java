@@ -219,13 +219,7 @@ class LocksTest {
             one.remember("products", 1_000, List.of("47 11", "\u00e4"));
             assertThat(two.mayKnow("products", "47 11")).isTrue();
             assertThat(two.mayKnow("products", "\u00e4")).isTrue();
-            assertThat(two.mightContain("products", "4712")).isFalse();
- one.addToFilter("products", 1_000, List.of("4712"));
- assertThat(two.mightContain("products", "4712")).isTrue();
- assertThat(one.tryBarrier("alone", 2, Duration.ofMillis(50))).isEmpty();
- Future<Boolean> first = threads.submit(() -> one.tryMeet("start", 2, Duration.ofMinutes(1)).isPresent());
- assertThat(two.tryBarrier("start", 2, Duration.ofMinutes(1))).isPresent();
- assertThat(first.get()).isTrue();
+            assertThat(two.mayKnow("products", "4712")).isFalse();
         }
     }
 

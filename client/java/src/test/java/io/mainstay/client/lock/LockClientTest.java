@@ -1,5 +1,7 @@
 package io.mainstay.client.lock;
 
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -33,7 +35,8 @@ class LockClientTest {
     private final CountDownLatch end = new CountDownLatch(1);
     private final CountDownLatch lockRequested = new CountDownLatch(1);
     private final AtomicInteger releases = new AtomicInteger();
-    private HttpServer node;
+    private final List<String> requests = new CopyOnWriteArrayList<>();
+ private HttpServer node;
 
     /// Whether the node grants locks; if not, it keeps their requests waiting.
     private volatile boolean grantsLocks = true;
@@ -58,7 +61,8 @@ class LockClientTest {
 
     private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
-            int status = 200;
+            requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath());
+ int status = 200;
             if (exchange.getRequestURI().getPath().contains("/locks/")) {
                 if (exchange.getRequestMethod().equals("DELETE")) {
                     status = releases.incrementAndGet() <= releasesToFail ? 503 : 200;
@@ -110,5 +114,20 @@ class LockClientTest {
             waiting.join();
             assertThat(releases).hasValue(1);
         }
+    }
+
+    @Test
+    void aliasesSendTheSameRequestsAsTheStandardNames() throws Exception {
+        try (LockClient client = client()) {
+            client.addToFilter("products", 100, List.of("4711"));
+            client.remember("products", 100, List.of("4711"));
+            assertThat(client.mightContain("products", "4712")).isFalse();
+            assertThat(client.mayKnow("products", "4712")).isFalse();
+            assertThat(client.tryBarrier("start", 2, TIMEOUT)).isPresent();
+            assertThat(client.tryMeet("start", 2, TIMEOUT)).isPresent();
+        }
+        String filter = " /api/v1/coordination/filters/products";
+        String barrier = "PUT /api/v1/coordination/locks/barrier:start";
+        assertThat(requests).containsSubsequence("POST" + filter, "POST" + filter, "GET" + filter, "GET" + filter, barrier, barrier);
     }
 }
