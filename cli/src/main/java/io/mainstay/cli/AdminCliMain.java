@@ -1,6 +1,5 @@
 package io.mainstay.cli;
 
-import java.util.List;
 import io.mainstay.cli.access.AccessCli;
 import io.mainstay.cli.cluster.ClusterCli;
 import io.mainstay.cli.coordination.CoordinationCommands;
@@ -15,6 +14,8 @@ import io.mainstay.cli.user.UserCli;
 
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
+
+import java.util.List;
 
 /// Entry point for the commands that call a running node. It loads three jars instead of seventy,
 /// so a command starts quickly. The launcher `bin/mainstay` runs it for these commands, and the

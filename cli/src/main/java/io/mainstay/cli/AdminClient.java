@@ -116,11 +116,11 @@ public final class AdminClient {
     /// Opens a streamed response body. The caller reads and closes it.
     public InputStream stream(String path) {
         return stream(path, STREAM_START_TIMEOUT);
- }
+    }
 
- InputStream stream(String path, Duration startTimeout) {
- return open(path, List.of(), startTimeout);
- }
+    InputStream stream(String path, Duration startTimeout) {
+        return open(path, List.of(), startTimeout);
+    }
 
     private InputStream open(String path, List<String> headers, Duration responseTimeout) {
         PendingResponse pending = send("GET", path, headers, new byte[0], responseTimeout);
@@ -128,7 +128,9 @@ public final class AdminClient {
             throw toRejection(pending.response.status(), pending.readBody(responseTimeout));
         }
         try {
-            pending.connection.disableReadTimeout(); } catch (IOException cause) { throw toCliException(cause, responseTimeout);
+            pending.connection.disableReadTimeout();
+        } catch (IOException cause) {
+            throw toCliException(cause, responseTimeout);
         }
         return pending.response.body();
     }
@@ -254,7 +256,7 @@ public final class AdminClient {
     }
 
     /// @param appliedTimeout the timeout of the operation that failed
- private CliException toCliException(IOException cause, Duration appliedTimeout) {
+    private CliException toCliException(IOException cause, Duration appliedTimeout) {
         return switch (cause) {
             case SocketTimeoutException e ->
                     new CliException(

@@ -15,7 +15,7 @@ public final class CliErrorHandlers {
     public static CommandLine install(CommandLine root) {
         root.setCaseInsensitiveEnumValuesAllowed(true);
         root.setUsageHelpAutoWidth(true);
- root.setHelpFactory(new CliHelp.Factory());
+        root.setHelpFactory(new CliHelp.Factory());
         root.setExitCodeExceptionMapper(CliErrorHandlers::exitCode);
         root.setExecutionExceptionHandler(
                 (failure, command, parsed) -> {

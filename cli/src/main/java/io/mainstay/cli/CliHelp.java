@@ -1,20 +1,21 @@
 package io.mainstay.cli;
 
+import picocli.CommandLine;
 import picocli.CommandLine.Help;
+import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.ArgSpec;
-import java.util.List;
-import java.util.Map;
+
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
-import picocli.CommandLine;
-import picocli.CommandLine.Help.Ansi;
-import java.util.stream.Stream;
+import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Renders `--help`. The top-level help groups the commands by [CommandSubject] and describes the
 /// [CommonOptions] and exit codes. The help of a command describes only its own options.
@@ -47,23 +48,40 @@ final class CliHelp extends Help {
     }
 
     @Override
-    protected Ansi.Text createDetailedSynopsisOptionsText(Collection<ArgSpec> done, List<OptionSpec> options, Comparator<OptionSpec> order, boolean clusterFlags) {
-        return super.createDetailedSynopsisOptionsText(done, ownOptions(options), order, clusterFlags);
+    protected Ansi.Text createDetailedSynopsisOptionsText(
+            Collection<ArgSpec> done,
+            List<OptionSpec> options,
+            Comparator<OptionSpec> order,
+            boolean clusterFlags) {
+        return super.createDetailedSynopsisOptionsText(
+                done, ownOptions(options), order, clusterFlags);
     }
 
     @Override
     public String optionList() {
-        return optionListExcludingGroups(ownOptions(commandSpec().options()), createDefaultLayout(), createDefaultOptionSort(), parameterLabelRenderer())
+        return optionListExcludingGroups(
+                        ownOptions(commandSpec().options()),
+                        createDefaultLayout(),
+                        createDefaultOptionSort(),
+                        parameterLabelRenderer())
                 + optionListGroupSections()
                 + commonOptionsHint();
     }
 
     private String commonOptionsHint() {
-        List<String> sets = Stream.of(CommonOptions.values())
-                .filter(set -> commandSpec().options().stream().anyMatch(option -> CommonOptions.of(option) == set))
-                .map(set -> set.title().toLowerCase(Locale.ROOT))
-                .toList();
-        return sets.isEmpty() ? "" : "%nCommon options (see 'mainstay --help'): %s.%n".formatted(String.join(", ", sets));
+        List<String> sets =
+                Stream.of(CommonOptions.values())
+                        .filter(
+                                set ->
+                                        commandSpec().options().stream()
+                                                .anyMatch(
+                                                        option -> CommonOptions.of(option) == set))
+                        .map(set -> set.title().toLowerCase(Locale.ROOT))
+                        .toList();
+        return sets.isEmpty()
+                ? ""
+                : "%nCommon options (see 'mainstay --help'): %s.%n"
+                        .formatted(String.join(", ", sets));
     }
 
     @Override
@@ -81,14 +99,21 @@ final class CliHelp extends Help {
         for (CommandSubject subject : CommandSubject.values()) {
             Map<String, String> rows = new LinkedHashMap<>();
             for (CommandLine command : subject.commandsOf(root)) {
-                rows.put("%-11s".formatted(command.getCommandName()), CommandSubject.summary(command));
+                rows.put(
+                        "%-11s".formatted(command.getCommandName()),
+                        CommandSubject.summary(command));
             }
             text.append("%n%s:%n".formatted(subject.title())).append(createTextTable(rows));
         }
-        text.append("%nResources share the verbs list (ls), show (describe), create (add), update and%ndelete (remove).%n".formatted());
+        text.append(
+                "%nResources share the verbs list (ls), show (describe), create (add), update and%ndelete (remove).%n"
+                        .formatted());
         for (CommonOptions set : CommonOptions.values()) {
-            text.append("%n%s options:%n".formatted(set.title())).append(optionListExcludingGroups(set.optionsIn(root)));
+            text.append("%n%s options:%n".formatted(set.title()))
+                    .append(optionListExcludingGroups(set.optionsIn(root)));
         }
-        return text.append("%nExit codes:%n".formatted()).append(createTextTable(ExitCode.descriptions())).toString();
+        return text.append("%nExit codes:%n".formatted())
+                .append(createTextTable(ExitCode.descriptions()))
+                .toString();
     }
 }

@@ -1,14 +1,17 @@
 package io.mainstay.cli;
 
-import java.util.List;
-import java.util.ArrayList;
 import picocli.CommandLine;
+
+import java.util.ArrayList;
+import java.util.List;
 
 /// The subjects by which `mainstay --help` and the command reference group the top-level commands.
 public enum CommandSubject {
     NODES("Nodes and cluster", "start status cluster config doctor backup restore journal"),
     SERVICES("Service registry and gateway", "registry route"),
-    QUEUES("Queues", "queue exchange binding vhost policy connection definitions publish peek consume tail"),
+    QUEUES(
+            "Queues",
+            "queue exchange binding vhost policy connection definitions publish peek consume tail"),
     TOPICS("Topics", "topic group"),
     TRANSACTIONS("Transactions and jobs", "transaction job"),
     COORDINATION("Coordination", "znode lock elect semaphore locks counter filter cache ids"),

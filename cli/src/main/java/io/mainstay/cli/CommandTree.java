@@ -1,10 +1,11 @@
 package io.mainstay.cli;
 
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
+
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.ArrayList;
-import picocli.CommandLine;
 import java.util.function.Supplier;
 
 /// Registers subcommands on the root command: either all, or only the invoked one. Introspecting

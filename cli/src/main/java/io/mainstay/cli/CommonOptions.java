@@ -1,10 +1,12 @@
 package io.mainstay.cli;
 
-import picocli.CommandLine.Model.OptionSpec;
-import java.util.List;
-import picocli.CommandLine;
 import org.jspecify.annotations.Nullable;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
+
 import java.lang.reflect.Field;
+import java.util.List;
 
 /// The sets of options that many commands share. Only `mainstay --help` describes them.
 public enum CommonOptions {
@@ -38,7 +40,10 @@ public enum CommonOptions {
 
     /// Returns the options of this set, from the first command in the tree that has them.
     public List<OptionSpec> optionsIn(CommandLine tree) {
-        List<OptionSpec> options = tree.getCommandSpec().options().stream().filter(option -> of(option) == this).toList();
+        List<OptionSpec> options =
+                tree.getCommandSpec().options().stream()
+                        .filter(option -> of(option) == this)
+                        .toList();
         for (CommandLine child : tree.getSubcommands().values()) {
             if (options.isEmpty()) {
                 options = optionsIn(child);

@@ -38,7 +38,10 @@ record CompletionEndpoint(String path, String nameField) {
 
     List<String> list(AdminClient client, String prefix) {
         // The `name` filter of connections does not search their ids.
-String query = path.startsWith("/messaging/connections") ? "" : "&page=1&pageSize=500&name=" + AdminClient.encodeSegment(prefix);
+        String query =
+                path.startsWith("/messaging/connections")
+                        ? ""
+                        : "&page=1&pageSize=500&name=" + AdminClient.encodeSegment(prefix);
         List<String> names = new ArrayList<>();
         for (Object item : CliJson.list(client.get(path + query), "items")) {
             names.add(String.valueOf(CliJson.member(item, nameField)));

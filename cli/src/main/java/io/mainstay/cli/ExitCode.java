@@ -1,7 +1,8 @@
 package io.mainstay.cli;
 
-import java.util.TreeMap;
 import java.util.Map;
+import java.util.TreeMap;
+
 /// The exit codes of every command; scripts may rely on them.
 public final class ExitCode {
     public static final int OK = 0;
@@ -32,16 +33,17 @@ public final class ExitCode {
 
     /// Returns the meaning of each exit code, in ascending order.
     public static Map<Integer, String> descriptions() {
-        return new TreeMap<>(Map.of(
-            OK, "Success.",
-            FAILED, "A check failed, or the node is unhealthy or reported an error.",
-            USAGE, "Invalid command line or value.",
-            CANNOT_CONNECT, "Cannot connect to the node.",
-            AUTH, "Credentials are missing, wrong, or lack a permission.",
-            NOT_FOUND, "Not found.",
-            CONFLICT, "Already exists, or conflicts with the current state.",
-            TIMEOUT, "Timeout.",
-            INTERRUPTED, "Interrupted."));
+        return new TreeMap<>(
+                Map.of(
+                        OK, "Success.",
+                        FAILED, "A check failed, or the node is unhealthy or reported an error.",
+                        USAGE, "Invalid command line or value.",
+                        CANNOT_CONNECT, "Cannot connect to the node.",
+                        AUTH, "Credentials are missing, wrong, or lack a permission.",
+                        NOT_FOUND, "Not found.",
+                        CONFLICT, "Already exists, or conflicts with the current state.",
+                        TIMEOUT, "Timeout.",
+                        INTERRUPTED, "Interrupted."));
     }
 
     /// Returns the exit code for an HTTP error status.

@@ -1,6 +1,5 @@
 package io.mainstay.cli;
 
-
 import org.jspecify.annotations.Nullable;
 
 import java.util.function.Predicate;
@@ -11,7 +10,8 @@ public final class ListItemFinder {
     private ListItemFinder() {}
 
     /// @param description names the item in the not-found error
-    public static Object find(@Nullable Object response, String description, Predicate<Object> matches) {
+    public static Object find(
+            @Nullable Object response, String description, Predicate<Object> matches) {
         for (Object item : CliJson.list(response, "items")) {
             if (matches.test(item)) {
                 return item;

@@ -1,9 +1,9 @@
 package io.mainstay.cli;
 
+import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
-import java.lang.annotation.ElementType;
 
 /// Lists the subcommands of a command group, in the order of its help.
 ///

@@ -154,8 +154,14 @@ class AdminClientTest {
     @Test
     void streamTimeoutIsReportedWithItsOwnValue() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            AdminClient client = new AdminClient(URI.create("http://127.0.0.1:" + silent.getLocalPort()), null, null, Duration.ofMinutes(1));
-            assertThatThrownBy(() -> client.stream("/", Duration.ofMillis(50))).hasMessageContaining("within 50 ms");
+            AdminClient client =
+                    new AdminClient(
+                            URI.create("http://127.0.0.1:" + silent.getLocalPort()),
+                            null,
+                            null,
+                            Duration.ofMinutes(1));
+            assertThatThrownBy(() -> client.stream("/", Duration.ofMillis(50)))
+                    .hasMessageContaining("within 50 ms");
         }
     }
 

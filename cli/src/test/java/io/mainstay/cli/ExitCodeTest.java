@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 
-import io.mainstay.cli.registry.RegistryCli;
-import io.mainstay.cli.user.UserCli;
-
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -14,7 +11,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import picocli.CommandLine;
-import picocli.CommandLine.Command;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -65,8 +61,6 @@ class ExitCodeTest {
     void stop() {
         server.stop(0);
     }
-
-    
 
     private int run(String... arguments) {
         CommandLine line = AdminCliMain.commandLine(arguments);

@@ -4,12 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 
-import io.mainstay.cli.gateway.RouteCli;
-
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import picocli.CommandLine;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -53,7 +49,9 @@ class ImportRoutesTest {
             int exit =
                     AdminCliMain.commandLine("route")
                             .setErr(new PrintWriter(err, true))
-                            .execute("route", "import",
+                            .execute(
+                                    "route",
+                                    "import",
                                     file.toString(),
                                     "--profile=live",
                                     "--server=http://127.0.0.1:" + node.getAddress().getPort());

@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 
-import io.mainstay.cli.messaging.MessagingCommands;
-import io.mainstay.cli.user.UserCli;
-
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -15,7 +12,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import picocli.CommandLine;
-import picocli.CommandLine.Command;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -34,8 +30,6 @@ import java.util.Queue;
 
 /// Checks the admin API requests and the output of the messaging commands.
 class MessagingCommandsTest {
-
-    
 
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
@@ -247,8 +241,7 @@ class MessagingCommandsTest {
         defaultResponse =
                 "{\"items\":[{\"name\":\"orders\"},{\"name\":\"or$(rm)\"},{\"name\":\"a b\"},{\"name\":\"or\\n\"}]}";
         String here = "--server http://127.0.0.1:" + server.getAddress().getPort();
-        CommandLine program =
-                AdminCliMain.commandLine();
+        CommandLine program = AdminCliMain.commandLine();
         assertThat(
                         String.join(
                                 ",",
@@ -261,9 +254,12 @@ class MessagingCommandsTest {
     @CsvSource({"show", "close"})
     void connectionIdsAreCompleted(String verb) {
         defaultResponse = "{\"items\":[{\"id\":\"node-1.ab\"},{\"id\":\"node-2.cd\"}]}";
-        String line = "mainstay connection %s --server http://127.0.0.1:%d node-1".formatted(verb, server.getAddress().getPort());
-        assertThat(CompleteNamesCommand.complete(AdminCliMain.commandLine(), line)).containsExactly("node-1.ab");
- assertThat(requests).singleElement().asString().doesNotContain("name=");
+        String line =
+                "mainstay connection %s --server http://127.0.0.1:%d node-1"
+                        .formatted(verb, server.getAddress().getPort());
+        assertThat(CompleteNamesCommand.complete(AdminCliMain.commandLine(), line))
+                .containsExactly("node-1.ab");
+        assertThat(requests).singleElement().asString().doesNotContain("name=");
     }
 
     @Test

@@ -5,13 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
-import io.mainstay.cli.cluster.ClusterCli;
-
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-
-import picocli.CommandLine;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -76,7 +72,7 @@ class MoveReplicasCommandTest {
         List<String> words = new ArrayList<>(List.of(line));
         words.addAll(List.of("--server", "http://127.0.0.1:" + server.getAddress().getPort()));
         words.addFirst("cluster");
- return AdminCliMain.commandLine("cluster")
+        return AdminCliMain.commandLine("cluster")
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true))
                 .execute(words.toArray(String[]::new));
@@ -100,7 +96,9 @@ class MoveReplicasCommandTest {
                         cluster(true, true, 3),
                         "",
                         cluster(false, true, 0)));
-        assertThat(run("move-replicas", "one", "--to", "four", "--yes")).as(err.toString()).isZero();
+        assertThat(run("move-replicas", "one", "--to", "four", "--yes"))
+                .as(err.toString())
+                .isZero();
         assertThat(requests)
                 .startsWith(
                         "GET /api/v1/cluster/copies?from=one&to=four",
@@ -123,7 +121,8 @@ class MoveReplicasCommandTest {
                     {"moving":"","movingFrom":0,"nodes":[{"node":1,"copies":true},{"node":4,"copies":false}]}\
                     """);
         }
-        assertThat(run("move-replicas", "one", "--to", "four", "--yes")).isEqualTo(ExitCode.CONFLICT);
+        assertThat(run("move-replicas", "one", "--to", "four", "--yes"))
+                .isEqualTo(ExitCode.CONFLICT);
         assertThat(err.toString()).contains("one (node 1) keeps its replicas");
     }
 

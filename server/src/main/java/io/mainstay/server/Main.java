@@ -1,6 +1,5 @@
 package io.mainstay.server;
 
-import java.util.List;
 import io.mainstay.cli.BackupCommand;
 import io.mainstay.cli.CliErrorHandlers;
 import io.mainstay.cli.CommandTree;
@@ -36,6 +35,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+import java.util.List;
 import java.util.Set;
 
 /// The entry point of `mainstay COMMAND`.
@@ -99,12 +99,12 @@ public final class Main implements Runnable {
                         .add("server", SavedServerCli::new)
                         .add("registry", RegistryCli::new)
                         .add("transaction", TransactionCli::new)
-                        .add(
-                                "user",
-                                UserCli::new, UserInitCommand.class)
+                        .add("user", UserCli::new, UserInitCommand.class)
                         .add(
                                 "cluster",
-                                ClusterCli::new, ClusterUpCommand.class, RecoverCommand.class)
+                                ClusterCli::new,
+                                ClusterUpCommand.class,
+                                RecoverCommand.class)
                         .add("access", AccessCli::new)
                         .add("route", RouteCli::new)
                         .add("backup", BackupCommand::new)

@@ -1,17 +1,21 @@
 package io.mainstay.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mainstay.cli.CommandSubject;
+
+import org.junit.jupiter.api.Test;
+
+import picocli.CommandLine;
+import picocli.CommandLine.Help.Ansi;
+
+import java.io.IOException;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.LinkedHashSet;
 import java.util.TreeMap;
-import picocli.CommandLine;
-import java.io.IOException;
-import picocli.CommandLine.Help.Ansi;
-import org.junit.jupiter.api.Test;
-import java.util.stream.Stream;
 import java.util.stream.Collectors;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.stream.Stream;
 
 /// Checks the verbs and the help layout of all commands.
 class CommandConventionsTest {
@@ -19,42 +23,49 @@ class CommandConventionsTest {
     private static final String ALL = "list show create update delete";
 
     /// The verbs of each resource. One is missing only if the admin API has no such operation.
-    private static final Map<String, String> RESOURCES = Map.ofEntries(
-Map.entry("access", "show"),
-Map.entry("binding", "list show create delete"),
-Map.entry("cache", ALL),
-Map.entry("config", "show"),
-Map.entry("connection", "list show delete"),
-Map.entry("exchange", "list show create delete"),
-Map.entry("filter", ALL),
-Map.entry("group", "list show"),
-Map.entry("job", ALL),
-Map.entry("permission", ALL),
-Map.entry("policy", ALL),
-Map.entry("queue", "list show create delete"),
-Map.entry("registry", ALL),
-Map.entry("route", ALL),
-Map.entry("server", ALL),
-Map.entry("topic", ALL),
-Map.entry("transaction", "list show"),
-Map.entry("user", ALL),
-Map.entry("user limit", ALL),
-Map.entry("user token", ALL),
-Map.entry("vhost", ALL),
-Map.entry("vhost limit", ALL),
-Map.entry("znode", ALL));
+    private static final Map<String, String> RESOURCES =
+            Map.ofEntries(
+                    Map.entry("access", "show"),
+                    Map.entry("binding", "list show create delete"),
+                    Map.entry("cache", ALL),
+                    Map.entry("config", "show"),
+                    Map.entry("connection", "list show delete"),
+                    Map.entry("exchange", "list show create delete"),
+                    Map.entry("filter", ALL),
+                    Map.entry("group", "list show"),
+                    Map.entry("job", ALL),
+                    Map.entry("permission", ALL),
+                    Map.entry("policy", ALL),
+                    Map.entry("queue", "list show create delete"),
+                    Map.entry("registry", ALL),
+                    Map.entry("route", ALL),
+                    Map.entry("server", ALL),
+                    Map.entry("topic", ALL),
+                    Map.entry("transaction", "list show"),
+                    Map.entry("user", ALL),
+                    Map.entry("user limit", ALL),
+                    Map.entry("user token", ALL),
+                    Map.entry("vhost", ALL),
+                    Map.entry("vhost limit", ALL),
+                    Map.entry("znode", ALL));
 
-    private static final Map<String, String> ALIASES = Map.of("list", "ls", "show", "describe", "create", "add", "delete", "remove");
+    private static final Map<String, String> ALIASES =
+            Map.of("list", "ls", "show", "describe", "create", "add", "delete", "remove");
 
     private static CommandLine program(String... arguments) {
-        return Main.commandLine(_ -> { throw new IOException("not started here"); }, arguments);
+        return Main.commandLine(
+                _ -> {
+                    throw new IOException("not started here");
+                },
+                arguments);
     }
 
     /// Returns every command by its path below `mainstay`.
     private static Map<String, CommandLine> commands(CommandLine parent) {
         Map<String, CommandLine> found = new TreeMap<>();
         for (CommandLine child : new LinkedHashSet<>(parent.getSubcommands().values())) {
-            found.put(child.getCommandSpec().qualifiedName().substring("mainstay ".length()), child);
+            found.put(
+                    child.getCommandSpec().qualifiedName().substring("mainstay ".length()), child);
             found.putAll(commands(child));
         }
         return found;
@@ -62,47 +73,74 @@ Map.entry("znode", ALL));
 
     @Test
     void everyResourceHasTheStandardVerbsAndTheirAliases() {
-        commands(program()).forEach((path, command) -> {
-            Map<String, CommandLine> verbs = command.getSubcommands();
-            String present = Stream.of(ALL.split(" ")).filter(verbs::containsKey).collect(Collectors.joining(" "));
-            if (RESOURCES.containsKey(path)) {
-                assertThat(present).as(path).isEqualTo(RESOURCES.get(path));
-            }
-            // `cluster remove` removes a node, so `cluster delete` would mislead.
-            if (!path.equals("cluster")) {
-                ALIASES.forEach((verb, alias) -> assertThat(verbs.get(alias)).as(path + " " + alias).isSameAs(verbs.get(verb)));
-            }
-            if (verbs.containsKey("list")) {
-                assertThat(verbs).as(path).containsKey("show");
-            }
-        });
+        commands(program())
+                .forEach(
+                        (path, command) -> {
+                            Map<String, CommandLine> verbs = command.getSubcommands();
+                            String present =
+                                    Stream.of(ALL.split(" "))
+                                            .filter(verbs::containsKey)
+                                            .collect(Collectors.joining(" "));
+                            if (RESOURCES.containsKey(path)) {
+                                assertThat(present).as(path).isEqualTo(RESOURCES.get(path));
+                            }
+                            // `cluster remove` removes a node, so `cluster delete` would mislead.
+                            if (!path.equals("cluster")) {
+                                ALIASES.forEach(
+                                        (verb, alias) ->
+                                                assertThat(verbs.get(alias))
+                                                        .as(path + " " + alias)
+                                                        .isSameAs(verbs.get(verb)));
+                            }
+                            if (verbs.containsKey("list")) {
+                                assertThat(verbs).as(path).containsKey("show");
+                            }
+                        });
         assertThat(commands(program())).containsKeys(RESOURCES.keySet().toArray(String[]::new));
-        assertThat(commands(program()).get("cluster").getSubcommands()).containsKey("remove").doesNotContainKey("delete");
+        assertThat(commands(program()).get("cluster").getSubcommands())
+                .containsKey("remove")
+                .doesNotContainKey("delete");
     }
 
     @Test
     void onlyTheInvokedCommandIsBuilt() {
-        assertThat(commands(program("user", "token", "add", "ann", "ci"))).containsOnlyKeys("user", "user token", "user token create");
+        assertThat(commands(program("user", "token", "add", "ann", "ci")))
+                .containsOnlyKeys("user", "user token", "user token create");
         assertThat(commands(program("user", "--help"))).containsKeys("user list", "user init");
     }
 
     @Test
     void topLevelHelpListsEveryCommandUnderOneSubject() {
         CommandLine program = program();
-        List<CommandLine> grouped = Stream.of(CommandSubject.values()).flatMap(subject -> subject.commandsOf(program).stream()).toList();
-        assertThat(program.getSubcommands().values()).filteredOn(command -> !command.getCommandSpec().usageMessage().hidden()).as("add a new command to CommandSubject").containsExactlyInAnyOrderElementsOf(grouped);
+        List<CommandLine> grouped =
+                Stream.of(CommandSubject.values())
+                        .flatMap(subject -> subject.commandsOf(program).stream())
+                        .toList();
+        assertThat(program.getSubcommands().values())
+                .filteredOn(command -> !command.getCommandSpec().usageMessage().hidden())
+                .as("add a new command to CommandSubject")
+                .containsExactlyInAnyOrderElementsOf(grouped);
     }
 
     @Test
     void onlyTheTopLevelHelpDescribesTheCommonOptions() {
-        assertThat(program().getUsageMessage(Ansi.OFF)).containsOnlyOnce("--ca=FILE").containsOnlyOnce("--every=SECONDS");
-        commands(program()).forEach((path, command) -> assertThat(command.getUsageMessage(Ansi.OFF)).as(path).doesNotContain("--ca=FILE", "--server=SERVER"));
+        assertThat(program().getUsageMessage(Ansi.OFF))
+                .containsOnlyOnce("--ca=FILE")
+                .containsOnlyOnce("--every=SECONDS");
+        commands(program())
+                .forEach(
+                        (path, command) ->
+                                assertThat(command.getUsageMessage(Ansi.OFF))
+                                        .as(path)
+                                        .doesNotContain("--ca=FILE", "--server=SERVER"));
     }
 
     @Test
     void helpShowsTheStandardNameFirst() {
         Map<String, CommandLine> commands = commands(program());
-        assertThat(commands.get("cluster").getUsageMessage(Ansi.OFF)).contains("move-replicas, move-copies");
-        assertThat(commands.get("transaction list").getUsageMessage(Ansi.OFF)).contains("[--stalled]", "--stalled, --held-up");
+        assertThat(commands.get("cluster").getUsageMessage(Ansi.OFF))
+                .contains("move-replicas, move-copies");
+        assertThat(commands.get("transaction list").getUsageMessage(Ansi.OFF))
+                .contains("[--stalled]", "--stalled, --held-up");
     }
 }

@@ -86,12 +86,17 @@ class LauncherTest {
 
     @Test
     void subcommandsThatOnlyTheServerHasAreNotDelegated(@TempDir Path program) throws Exception {
-        CommandLine full = Main.commandLine(_ -> { throw new IOException("not started here"); });
+        CommandLine full =
+                Main.commandLine(
+                        _ -> {
+                            throw new IOException("not started here");
+                        });
         for (CommandLine group : AdminCliMain.commandLine().getSubcommands().values()) {
             String name = group.getCommandName();
             for (String verb : commands(full.getSubcommands().getOrDefault(name, group))) {
                 if (!commands(group).contains(verb)) {
-                    assertThat(launchedCommand(program, "auto", List.of(name, verb))).contains(Main.class.getName());
+                    assertThat(launchedCommand(program, "auto", List.of(name, verb)))
+                            .contains(Main.class.getName());
                 }
             }
         }

@@ -1,11 +1,12 @@
 package io.mainstay.server;
 
-import java.util.Map;
-import java.util.HashMap;
-import java.nio.file.Path;
 import io.mainstay.server.config.ConfigLoader;
 import io.mainstay.server.modules.ServerModules;
 import io.mainstay.server.node.ServerNode;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 
 /// Starts a node in this process, with every listener on a free loopback port.
 final class LoopbackNode {
@@ -17,7 +18,9 @@ final class LoopbackNode {
         all.put("data.dir", directory.toString());
         all.put("journal.segment-bytes", "16MiB");
         all.put("peer.port", "0");
-        ServerModules.MAINSTAY.heads().stream().flatMap(head -> head.ports().stream()).forEach(port -> all.put(port.id() + ".port", "0"));
+        ServerModules.MAINSTAY.heads().stream()
+                .flatMap(head -> head.ports().stream())
+                .forEach(port -> all.put(port.id() + ".port", "0"));
         return ServerNode.start(ConfigLoader.load(null, all, Map.of()));
     }
 }

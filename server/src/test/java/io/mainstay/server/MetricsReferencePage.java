@@ -1,9 +1,9 @@
 package io.mainstay.server;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.ArrayList;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -16,7 +16,8 @@ final class MetricsReferencePage {
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"([^\"]*)\"");
 
     /// The labels whose values are the same on every node.
-    private static final Set<String> FIXED_LABELS = Set.of("code", "end", "result", "state", "status");
+    private static final Set<String> FIXED_LABELS =
+            Set.of("code", "end", "result", "state", "status");
 
     /// One metric with all its samples.
     static final class Family {
@@ -35,7 +36,9 @@ final class MetricsReferencePage {
             Matcher comment = COMMENT.matcher(line);
             if (!comment.matches()) {
                 for (Matcher label = LABEL.matcher(line); label.find(); ) {
-                    family.labels.computeIfAbsent(label.group(1), _ -> new TreeSet<>()).add(label.group(2));
+                    family.labels
+                            .computeIfAbsent(label.group(1), _ -> new TreeSet<>())
+                            .add(label.group(2));
                 }
                 continue;
             }
@@ -70,18 +73,36 @@ final class MetricsReferencePage {
                 [management API](protocols/rabbitmq-management.md#prometheus-metrics).
 
                 %s\
-                """.formatted(table(own), table(rabbitMq));
+                """
+                .formatted(table(own), table(rabbitMq));
     }
 
     private static String table(Map<String, Family> families) {
-        StringBuilder table = new StringBuilder("| metric | type | labels | description |\n|---|---|---|---|\n");
-        families.forEach((name, family) -> table.append("| `%s` | %s | %s | %s |\n".formatted(name, family.type, labels(family), family.help.replaceFirst("\\.$", ""))));
+        StringBuilder table =
+                new StringBuilder("| metric | type | labels | description |\n|---|---|---|---|\n");
+        families.forEach(
+                (name, family) ->
+                        table.append(
+                                "| `%s` | %s | %s | %s |\n"
+                                        .formatted(
+                                                name,
+                                                family.type,
+                                                labels(family),
+                                                family.help.replaceFirst("\\.$", ""))));
         return table.toString();
     }
 
     private static String labels(Family family) {
         List<String> labels = new ArrayList<>();
-        family.labels.forEach((name, values) -> labels.add("`" + name + "`" + (FIXED_LABELS.contains(name) ? " (" + String.join(", ", values) + ")" : "")));
+        family.labels.forEach(
+                (name, values) ->
+                        labels.add(
+                                "`"
+                                        + name
+                                        + "`"
+                                        + (FIXED_LABELS.contains(name)
+                                                ? " (" + String.join(", ", values) + ")"
+                                                : "")));
         return String.join(", ", labels);
     }
 }

@@ -1,30 +1,31 @@
 package io.mainstay.server;
 
-import io.mainstay.server.MetricsReferencePage.Family;
-import io.mainstay.server.node.ServerNode;
-import java.nio.charset.StandardCharsets;
-import com.sun.net.httpserver.HttpServer;
-import java.net.InetSocketAddress;
-import java.io.InputStream;
-import java.net.URI;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.stream.Stream;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
+
+import io.mainstay.server.MetricsReferencePage.Family;
 import io.mainstay.server.command.CommandReferencePage;
 import io.mainstay.server.config.ConfigReferencePage;
+import io.mainstay.server.node.ServerNode;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import picocli.CommandLine;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /// Checks the generated pages under `docs`. `-Dmainstay.write-docs=true` rewrites them.
 class ReferencePagesTest {
@@ -35,7 +36,7 @@ class ReferencePagesTest {
         Path file = DOCS.resolve(name);
         if (Boolean.getBoolean("mainstay.write-docs")) {
             Files.createDirectories(file.getParent());
- Files.writeString(file, page);
+            Files.writeString(file, page);
         }
         assertThat(file)
                 .as(
@@ -72,11 +73,16 @@ class ReferencePagesTest {
         HttpServer collector = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         collector.start();
         String endpoint = "http://127.0.0.1:" + collector.getAddress().getPort();
-        try (ServerNode node = LoopbackNode.start(directory, Map.of("traces.otlp-endpoint", endpoint))) {
+        try (ServerNode node =
+                LoopbackNode.start(directory, Map.of("traces.otlp-endpoint", endpoint))) {
             Map<String, Family> own = scrape(node, "http");
             Map<String, Family> rabbitMq = scrape(node, "rabbitmq-metrics");
             for (Map<String, Family> families : List.of(own, rabbitMq)) {
-                assertThat(families.keySet()).isNotEmpty().filteredOn(name -> families.get(name).help.isEmpty()).as("metrics without a help text").isEmpty();
+                assertThat(families.keySet())
+                        .isNotEmpty()
+                        .filteredOn(name -> families.get(name).help.isEmpty())
+                        .as("metrics without a help text")
+                        .isEmpty();
             }
             isUpToDate("reference/metrics.md", MetricsReferencePage.render(own, rabbitMq));
         } finally {
@@ -86,8 +92,10 @@ class ReferencePagesTest {
 
     private static Map<String, Family> scrape(ServerNode node, String listener) throws IOException {
         int port = URI.create(node.addresses().get(listener)).getPort();
-        try (InputStream body = URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
-            return MetricsReferencePage.parse(new String(body.readAllBytes(), StandardCharsets.UTF_8));
+        try (InputStream body =
+                URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
+            return MetricsReferencePage.parse(
+                    new String(body.readAllBytes(), StandardCharsets.UTF_8));
         }
     }
 

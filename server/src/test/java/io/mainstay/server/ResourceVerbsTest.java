@@ -1,23 +1,26 @@
 package io.mainstay.server;
 
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.Base64;
-import java.net.URI;
-import io.mainstay.cli.CliJson;
-import io.mainstay.cli.AdminClient;
-import io.mainstay.cli.ExitCode;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mainstay.cli.AdminCliMain;
-import java.util.Map;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import io.mainstay.cli.AdminClient;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
+import io.mainstay.server.node.ServerNode;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.mainstay.server.node.ServerNode;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.AfterAll;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Map;
 
 /// Runs the standard verbs against a node.
 class ResourceVerbsTest {
@@ -36,19 +39,24 @@ class ResourceVerbsTest {
 
     /// Runs a command, checks its exit code and returns its output.
     private static String run(ServerNode node, int exitCode, String line) {
-        String[] arguments = (line + " --timeout 60 --server " + node.addresses().get("http")).split(" ");
+        String[] arguments =
+                (line + " --timeout 60 --server " + node.addresses().get("http")).split(" ");
         StringWriter output = new StringWriter();
         PrintWriter writer = new PrintWriter(output, true);
-        int actual = AdminCliMain.commandLine(arguments).setOut(writer).setErr(writer).execute(arguments);
+        int actual =
+                AdminCliMain.commandLine(arguments)
+                        .setOut(writer)
+                        .setErr(writer)
+                        .execute(arguments);
         assertThat(actual).as("%s: %s", line, output).isEqualTo(exitCode);
         return output.toString();
     }
 
     private static String run(int exitCode, String line) {
- return run(node, exitCode, line);
- }
+        return run(node, exitCode, line);
+    }
 
- private static String run(String line) {
+    private static String run(String line) {
         return run(ExitCode.OK, line);
     }
 
@@ -99,22 +107,42 @@ class ResourceVerbsTest {
     @Test
     void usersAndTokensAreUpdatedButNeverCreatedByUpdate(@TempDir Path directory) throws Exception {
         try (ServerNode secured = LoopbackNode.start(directory, Map.of())) {
-            String password = secret(run(secured, ExitCode.OK, "user create root --yes -o json"), "password");
-            String basic = Base64.getEncoder().encodeToString(("root:" + password).getBytes(StandardCharsets.UTF_8));
-            AdminClient admin = new AdminClient(URI.create(secured.addresses().get("http")), "Basic " + basic, null, Duration.ofMinutes(1));
-            String asRoot = " --token=" + CliJson.member(admin.put("/users/root/tokens/test", null), "token");
+            String password =
+                    secret(run(secured, ExitCode.OK, "user create root --yes -o json"), "password");
+            String basic =
+                    Base64.getEncoder()
+                            .encodeToString(("root:" + password).getBytes(StandardCharsets.UTF_8));
+            AdminClient admin =
+                    new AdminClient(
+                            URI.create(secured.addresses().get("http")),
+                            "Basic " + basic,
+                            null,
+                            Duration.ofMinutes(1));
+            String asRoot =
+                    " --token="
+                            + CliJson.member(admin.put("/users/root/tokens/test", null), "token");
 
             run(secured, ExitCode.OK, "user create ann --role viewer -n team-a" + asRoot);
             run(secured, ExitCode.OK, "user update ann --role operator" + asRoot);
             run(secured, ExitCode.NOT_FOUND, "user update bob --role viewer" + asRoot);
             run(secured, ExitCode.USAGE, "user update ann" + asRoot);
             run(secured, ExitCode.NOT_FOUND, "user token update ann ci" + asRoot);
-            String first = secret(run(secured, ExitCode.OK, "user token create ann ci -o json" + asRoot), "token");
-            assertThat(run(secured, ExitCode.OK, "user token show ann ci" + asRoot)).contains("OPERATOR", "team-a").doesNotContain(first);
-            String second = secret(run(secured, ExitCode.OK, "user token update ann ci -o json" + asRoot), "token");
+            String first =
+                    secret(
+                            run(secured, ExitCode.OK, "user token create ann ci -o json" + asRoot),
+                            "token");
+            assertThat(run(secured, ExitCode.OK, "user token show ann ci" + asRoot))
+                    .contains("OPERATOR", "team-a")
+                    .doesNotContain(first);
+            String second =
+                    secret(
+                            run(secured, ExitCode.OK, "user token update ann ci -o json" + asRoot),
+                            "token");
             run(secured, ExitCode.AUTH, "registry list -n team-a --token=" + first);
             run(secured, ExitCode.OK, "registry list -n team-a --token=" + second);
-            assertThat(run(secured, ExitCode.OK, "user token list" + asRoot)).containsPattern("ann +ci").containsPattern("root +test");
+            assertThat(run(secured, ExitCode.OK, "user token list" + asRoot))
+                    .containsPattern("ann +ci")
+                    .containsPattern("root +test");
             run(secured, ExitCode.OK, "user update ann --all-namespaces" + asRoot);
             run(secured, ExitCode.OK, "registry list --token=" + second);
         }

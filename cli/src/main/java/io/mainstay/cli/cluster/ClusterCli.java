@@ -1,6 +1,7 @@
 package io.mainstay.cli.cluster;
 
 import io.mainstay.cli.Subcommands;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -18,17 +19,17 @@ import picocli.CommandLine.Option;
             "  mainstay cluster may-stop node-2 && ssh node-2 systemctl restart mainstay"
         })
 @Subcommands({
-            ClusterStatusCommand.class,
-            InviteNodeCommand.class,
-            MayStopCommand.class,
-            DrainCommand.class,
-            ReplaceNodeCommand.class,
-            RebalanceLeadersCommand.class,
-            MoveReplicasCommand.class,
-            RemoveNodeCommand.class,
-            FinalizeUpgradeCommand.class,
-            RotateClusterCaCommand.class
-        })
+    ClusterStatusCommand.class,
+    InviteNodeCommand.class,
+    MayStopCommand.class,
+    DrainCommand.class,
+    ReplaceNodeCommand.class,
+    RebalanceLeadersCommand.class,
+    MoveReplicasCommand.class,
+    RemoveNodeCommand.class,
+    FinalizeUpgradeCommand.class,
+    RotateClusterCaCommand.class
+})
 public final class ClusterCli {
     @Option(
             names = {"-h", "--help"},

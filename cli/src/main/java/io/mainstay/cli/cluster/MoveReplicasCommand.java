@@ -21,7 +21,8 @@ import java.util.concurrent.TimeUnit;
 
 /// `mainstay cluster move-replicas`
 @Command(
-        name = "move-replicas", aliases = "move-copies",
+        name = "move-replicas",
+        aliases = "move-copies",
         description = {
             "Moves the replicas of queues, topics and transactions off a node with a fuller disk or a higher load. For clusters of more than three nodes. The source keeps its replicas until the target has caught up, and stays in the cluster.",
             "Without node names, the cluster chooses by free disk space and load. Shows the progress. The move continues if this command is interrupted."

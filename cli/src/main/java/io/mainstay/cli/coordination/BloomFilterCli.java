@@ -1,6 +1,7 @@
 package io.mainstay.cli.coordination;
 
 import io.mainstay.cli.Subcommands;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -15,7 +16,13 @@ import picocli.CommandLine.Option;
             "  mainstay filter add products 4711 4712",
             "  mainstay filter has products 4713 || echo unknown"
         })
-@Subcommands({ListBloomFiltersCommand.class, ShowBloomFilterCommand.class, AddToBloomFilterCommand.class, DeleteBloomFilterCommand.class, QueryBloomFilterCommand.class})
+@Subcommands({
+    ListBloomFiltersCommand.class,
+    ShowBloomFilterCommand.class,
+    AddToBloomFilterCommand.class,
+    DeleteBloomFilterCommand.class,
+    QueryBloomFilterCommand.class
+})
 final class BloomFilterCli {
     @Option(
             names = {"-h", "--help"},

@@ -1,6 +1,7 @@
 package io.mainstay.cli.coordination;
 
 import io.mainstay.cli.Subcommands;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -16,10 +17,11 @@ import picocli.CommandLine.Option;
             "  mainstay cache delete products 4711    invalidates the key; the next reader reloads it"
         })
 @Subcommands({
-            ListCachesCommand.class, GetCacheEntryCommand.class,
-            SetCacheEntryCommand.class,
-            DeleteCacheEntryCommand.class
-        })
+    ListCachesCommand.class,
+    GetCacheEntryCommand.class,
+    SetCacheEntryCommand.class,
+    DeleteCacheEntryCommand.class
+})
 final class CacheCli {
     @Option(
             names = {"-h", "--help"},

@@ -10,7 +10,8 @@ import picocli.CommandLine.Parameters;
 
 /// `mainstay cache get`
 @Command(
-        name = "show", aliases = "get",
+        name = "show",
+        aliases = "get",
         description = "Prints a cached value. Exit code 5 on a cache miss.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay cache get products 4711"})

@@ -13,7 +13,8 @@ import java.util.Base64;
 
 /// `mainstay znode get`
 @Command(
-        name = "show", aliases = "get",
+        name = "show",
+        aliases = "get",
         description =
                 "Prints the raw data of a znode. With -o json, also its ACL, timestamps and versions.",
         footerHeading = "%nExamples:%n",

@@ -14,7 +14,8 @@ import java.util.Map;
 
 /// `mainstay cache set`
 @Command(
-        name = "create", aliases = {"update", "set"},
+        name = "create",
+        aliases = {"update", "set"},
         description = "Sets a cache entry, for example to warm the cache before a traffic peak.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay cache set products 4711 '{\"name\":\"lamp\"}' --seconds 3600"})

@@ -14,7 +14,8 @@ import java.util.Map;
 
 /// `mainstay znode set`
 @Command(
-        name = "update", aliases = "set",
+        name = "update",
+        aliases = "set",
         description = "Sets the data of a znode, and creates the znode if it does not exist.",
         footerHeading = "%nExamples:%n",
         footer = {

@@ -1,6 +1,7 @@
 package io.mainstay.cli.coordination;
 
 import io.mainstay.cli.Subcommands;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -16,13 +17,14 @@ import picocli.CommandLine.Option;
             "  mainstay znode import zookeeper.example.com:2181    imports the tree of a running ZooKeeper"
         })
 @Subcommands({
-            ListZnodesCommand.class,
-            GetZnodeCommand.class,
-            CreateZnodeCommand.class, SetZnodeCommand.class,
-            DeleteZnodeCommand.class,
-            PrintZnodeTreeCommand.class,
-            ImportZnodesCommand.class
-        })
+    ListZnodesCommand.class,
+    GetZnodeCommand.class,
+    CreateZnodeCommand.class,
+    SetZnodeCommand.class,
+    DeleteZnodeCommand.class,
+    PrintZnodeTreeCommand.class,
+    ImportZnodesCommand.class
+})
 final class ZnodeCli {
     @Option(
             names = {"-h", "--help"},

@@ -16,7 +16,8 @@ import java.util.TreeMap;
 
 /// `mainstay route create`
 @Command(
-        name = "create", aliases = "update",
+        name = "create",
+        aliases = "update",
         description =
                 "Creates a route, or replaces the one with the same id. Predicates and filters use Spring Cloud Gateway syntax.",
         footerHeading = "%nExamples:%n",

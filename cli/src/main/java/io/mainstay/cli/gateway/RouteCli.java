@@ -1,6 +1,7 @@
 package io.mainstay.cli.gateway;
 
 import io.mainstay.cli.Subcommands;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -15,15 +16,15 @@ import picocli.CommandLine.Option;
             "  mainstay route explain http://localhost:8000/orders/42"
         })
 @Subcommands({
-            ListRoutesCommand.class,
-            ShowRouteCommand.class,
-            ImportRoutesCommand.class,
-            CreateRouteCommand.class,
-            DeleteRouteCommand.class,
-            ExplainRouteCommand.class,
-            RouteHistoryCommand.class,
-            RollbackRoutesCommand.class
-        })
+    ListRoutesCommand.class,
+    ShowRouteCommand.class,
+    ImportRoutesCommand.class,
+    CreateRouteCommand.class,
+    DeleteRouteCommand.class,
+    ExplainRouteCommand.class,
+    RouteHistoryCommand.class,
+    RollbackRoutesCommand.class
+})
 public final class RouteCli {
     @Option(
             names = {"-h", "--help"},

@@ -1,7 +1,7 @@
 package io.mainstay.cli.job;
 
-import io.mainstay.cli.Subcommands;
 import io.mainstay.cli.CommandTree;
+import io.mainstay.cli.Subcommands;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -14,7 +14,12 @@ import picocli.CommandLine.Option;
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay job create nightly-report '30 3 * * *' lb://reports/nightly"})
-@Subcommands({ListJobsCommand.class, ShowJobCommand.class, SetJobCommand.class, RemoveJobCommand.class})
+@Subcommands({
+    ListJobsCommand.class,
+    ShowJobCommand.class,
+    SetJobCommand.class,
+    RemoveJobCommand.class
+})
 public final class JobCli {
     @Option(
             names = {"-h", "--help"},

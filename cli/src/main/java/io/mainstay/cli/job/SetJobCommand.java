@@ -13,7 +13,8 @@ import java.util.Map;
 
 /// `mainstay job create`
 @Command(
-        name = "create", aliases = {"update", "set"},
+        name = "create",
+        aliases = {"update", "set"},
         description = "Creates a job, or replaces the one with the same name.",
         footerHeading = "%nExamples:%n",
         footer = {

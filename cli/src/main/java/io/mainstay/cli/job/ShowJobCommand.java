@@ -4,13 +4,18 @@ import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.TextTable;
 import io.mainstay.cli.ListItemFinder;
+import io.mainstay.cli.TextTable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /// `mainstay job show`
-@Command(name = "show", description = "Shows one job.", footerHeading = "%nExamples:%n", footer = {"  mainstay job show nightly-report"})
+@Command(
+        name = "show",
+        description = "Shows one job.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  mainstay job show nightly-report"})
 final class ShowJobCommand extends AdminCommand {
 
     @Parameters(index = "0", paramLabel = "JOB", description = "Name of the job.")
@@ -18,8 +23,12 @@ final class ShowJobCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-Object found = ListItemFinder.find(client.get("/jobs"), "job " + name, item -> name.equals(CliJson.member(item, "name")));
-show(found, () -> new TextTable("field", "value").addFlattened("", found));
+        Object found =
+                ListItemFinder.find(
+                        client.get("/jobs"),
+                        "job " + name,
+                        item -> name.equals(CliJson.member(item, "name")));
+        show(found, () -> new TextTable("field", "value").addFlattened("", found));
         return ExitCode.OK;
     }
 }

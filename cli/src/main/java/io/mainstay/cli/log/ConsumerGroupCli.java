@@ -1,6 +1,7 @@
 package io.mainstay.cli.log;
 
 import io.mainstay.cli.Subcommands;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -15,10 +16,10 @@ import picocli.CommandLine.Option;
             "  mainstay group reset billing orders --to earliest --dry-run"
         })
 @Subcommands({
-            ListConsumerGroupsCommand.class,
-            ShowConsumerGroupCommand.class,
-            ResetGroupOffsetsCommand.class
-        })
+    ListConsumerGroupsCommand.class,
+    ShowConsumerGroupCommand.class,
+    ResetGroupOffsetsCommand.class
+})
 public final class ConsumerGroupCli {
     @Option(
             names = {"-h", "--help"},

@@ -13,7 +13,8 @@ import java.util.Map;
 
 /// `mainstay topic create`
 @Command(
-        name = "create", aliases = "update",
+        name = "create",
+        aliases = "update",
         description =
                 "Creates a topic, or adds partitions to an existing one and changes its configuration.",
         footerHeading = "%nExamples:%n",

@@ -1,6 +1,7 @@
 package io.mainstay.cli.log;
 
 import io.mainstay.cli.Subcommands;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -12,12 +13,12 @@ import picocli.CommandLine.Option;
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay topic list"})
 @Subcommands({
-            ListTopicsCommand.class,
-            ShowTopicCommand.class,
-            PeekTopicCommand.class,
-            CreateTopicCommand.class,
-            DeleteTopicCommand.class
-        })
+    ListTopicsCommand.class,
+    ShowTopicCommand.class,
+    PeekTopicCommand.class,
+    CreateTopicCommand.class,
+    DeleteTopicCommand.class
+})
 public final class TopicCli {
     @Option(
             names = {"-h", "--help"},

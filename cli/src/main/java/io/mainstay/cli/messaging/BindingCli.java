@@ -1,6 +1,7 @@
 package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.Subcommands;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -12,10 +13,11 @@ import picocli.CommandLine.Option;
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay binding list"})
 @Subcommands({
-            ListBindingsCommand.class,
-            ShowBindingCommand.class, CreateBindingCommand.class,
-            DeleteBindingCommand.class
-        })
+    ListBindingsCommand.class,
+    ShowBindingCommand.class,
+    CreateBindingCommand.class,
+    DeleteBindingCommand.class
+})
 public final class BindingCli {
     @Option(
             names = {"-h", "--help"},

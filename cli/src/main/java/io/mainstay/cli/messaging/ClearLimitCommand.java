@@ -21,7 +21,8 @@ abstract class ClearLimitCommand extends AdminCommand {
     }
 
     @Command(
-            name = "delete", aliases = "clear",
+            name = "delete",
+            aliases = "clear",
             description = "Removes a user limit. Requires the ADMIN role.",
             footerHeading = "%nExamples:%n",
             footer = {"  mainstay user limit delete orders-service max-channels --user root"})
@@ -35,7 +36,8 @@ abstract class ClearLimitCommand extends AdminCommand {
     }
 
     @Command(
-            name = "delete", aliases = "clear",
+            name = "delete",
+            aliases = "clear",
             description = "Removes a virtual host limit. Requires the ADMIN role.",
             footerHeading = "%nExamples:%n",
             footer = {"  mainstay vhost limit delete shop max-queues --user root"})

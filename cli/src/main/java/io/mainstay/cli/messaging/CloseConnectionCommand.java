@@ -11,7 +11,8 @@ import picocli.CommandLine.Parameters;
 
 /// `mainstay connection close`
 @Command(
-        name = "delete", aliases = "close",
+        name = "delete",
+        aliases = "close",
         description =
                 "Closes a connection, or one of its channels. Unacked messages are requeued. Many clients reconnect automatically.",
         footerHeading = "%nExamples:%n",
@@ -43,12 +44,12 @@ final class CloseConnectionCommand extends AdminCommand {
     private boolean yes;
 
     @Override
- protected String idsPath() {
- return "/messaging/connections?";
- }
+    protected String idsPath() {
+        return "/messaging/connections?";
+    }
 
- @Override
- protected int run(AdminClient client) {
+    @Override
+    protected int run(AdminClient client) {
         String target =
                 (channel == 0 ? "connection " : "channel " + channel + " of connection ")
                         + TextTable.text(id);

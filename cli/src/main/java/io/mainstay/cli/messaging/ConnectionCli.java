@@ -1,6 +1,7 @@
 package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.Subcommands;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -12,10 +13,10 @@ import picocli.CommandLine.Option;
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay connection list"})
 @Subcommands({
-            ListConnectionsCommand.class,
-            ShowConnectionCommand.class,
-            CloseConnectionCommand.class
-        })
+    ListConnectionsCommand.class,
+    ShowConnectionCommand.class,
+    CloseConnectionCommand.class
+})
 public final class ConnectionCli {
     @Option(
             names = {"-h", "--help"},

@@ -12,7 +12,8 @@ import java.util.Map;
 
 /// `mainstay permission create`
 @Command(
-        name = "create", aliases = "update",
+        name = "create",
+        aliases = "update",
         description =
                 "Sets the permissions of a user in a virtual host. Patterns are regular expressions for resource names; an omitted pattern allows nothing.",
         footerHeading = "%nExamples:%n",

@@ -12,7 +12,8 @@ import java.util.Map;
 
 /// `mainstay policy create`
 @Command(
-        name = "create", aliases = "update",
+        name = "create",
+        aliases = "update",
         description = "Creates a policy, or replaces the one with the same name.",
         footerHeading = "%nExamples:%n",
         footer = {

@@ -1,7 +1,7 @@
 package io.mainstay.cli.messaging;
 
-import io.mainstay.cli.CliJson;
 import io.mainstay.cli.AdminClient;
+import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
 
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,8 @@ import java.util.Map;
 
 /// `mainstay vhost create`
 @Command(
-        name = "create", aliases = "update",
+        name = "create",
+        aliases = "update",
         description = "Creates a virtual host, or updates its description and default queue type.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay vhost create orders --description shop"})
@@ -24,8 +25,11 @@ final class CreateVhostCommand extends MessagingAdminCommand {
     @Parameters(index = "0", paramLabel = "VHOST", description = "Name of the virtual host.")
     private String name = "";
 
-    @Option(names = "--description", paramLabel = "TEXT", description = "Free-form description (default: unchanged).")
- private @Nullable String description;
+    @Option(
+            names = "--description",
+            paramLabel = "TEXT",
+            description = "Free-form description (default: unchanged).")
+    private @Nullable String description;
 
     @Option(
             names = "--default-queue-type",
@@ -37,7 +41,7 @@ final class CreateVhostCommand extends MessagingAdminCommand {
     @Override
     protected int run(AdminClient client) {
         Map<String, Object> body = new HashMap<>();
- body.put("description", description == null ? currentDescription(client) : description);
+        body.put("description", description == null ? currentDescription(client) : description);
         if (queueType != null) {
             body.put("defaultQueueType", queueType);
         }
@@ -49,7 +53,8 @@ final class CreateVhostCommand extends MessagingAdminCommand {
     /// The admin API clears a description that the request omits.
     private String currentDescription(AdminClient client) {
         for (Object vhost : CliJson.list(client.get("/messaging/vhosts"), "items")) {
-            if (name.equals(CliJson.member(vhost, "name")) && CliJson.member(vhost, "description") instanceof String current) {
+            if (name.equals(CliJson.member(vhost, "name"))
+                    && CliJson.member(vhost, "description") instanceof String current) {
                 return current;
             }
         }

@@ -1,6 +1,7 @@
 package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.Subcommands;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

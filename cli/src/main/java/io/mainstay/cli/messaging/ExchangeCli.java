@@ -1,6 +1,7 @@
 package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.Subcommands;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -12,11 +13,11 @@ import picocli.CommandLine.Option;
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay exchange list"})
 @Subcommands({
-            ListExchangesCommand.class,
-            ShowExchangeCommand.class,
-            CreateExchangeCommand.class,
-            DeleteExchangeCommand.class
-        })
+    ListExchangesCommand.class,
+    ShowExchangeCommand.class,
+    CreateExchangeCommand.class,
+    DeleteExchangeCommand.class
+})
 public final class ExchangeCli {
     @Option(
             names = {"-h", "--help"},

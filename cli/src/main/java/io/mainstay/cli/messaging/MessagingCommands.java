@@ -2,14 +2,11 @@ package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.CommandTree;
 
-import picocli.CommandLine;
-
 /// Registers the messaging commands on the root command.
 public final class MessagingCommands {
 
     private MessagingCommands() {}
 
-    
     public static CommandTree addTo(CommandTree tree) {
         return tree.add("queue", QueueCli::new)
                 .add("exchange", ExchangeCli::new)

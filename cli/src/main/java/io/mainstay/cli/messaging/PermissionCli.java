@@ -1,6 +1,7 @@
 package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.Subcommands;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -12,11 +13,11 @@ import picocli.CommandLine.Option;
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay permission list --user root"})
 @Subcommands({
-            ListPermissionsCommand.class,
-            ShowPermissionCommand.class,
-            CreatePermissionCommand.class,
-            DeletePermissionCommand.class
-        })
+    ListPermissionsCommand.class,
+    ShowPermissionCommand.class,
+    CreatePermissionCommand.class,
+    DeletePermissionCommand.class
+})
 public final class PermissionCli {
     @Option(
             names = {"-h", "--help"},

@@ -1,6 +1,7 @@
 package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.Subcommands;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -12,11 +13,11 @@ import picocli.CommandLine.Option;
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay policy list"})
 @Subcommands({
-            ListPoliciesCommand.class,
-            ShowPolicyCommand.class,
-            CreatePolicyCommand.class,
-            DeletePolicyCommand.class
-        })
+    ListPoliciesCommand.class,
+    ShowPolicyCommand.class,
+    CreatePolicyCommand.class,
+    DeletePolicyCommand.class
+})
 public final class PolicyCli {
     @Option(
             names = {"-h", "--help"},

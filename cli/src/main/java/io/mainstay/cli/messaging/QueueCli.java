@@ -1,6 +1,7 @@
 package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.Subcommands;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -12,13 +13,13 @@ import picocli.CommandLine.Option;
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay queue list"})
 @Subcommands({
-            ListQueuesCommand.class,
-            ShowQueueCommand.class,
-            CreateQueueCommand.class,
-            DeleteQueueCommand.class,
-            PurgeQueueCommand.class,
-            MoveMessagesCommand.class
-        })
+    ListQueuesCommand.class,
+    ShowQueueCommand.class,
+    CreateQueueCommand.class,
+    DeleteQueueCommand.class,
+    PurgeQueueCommand.class,
+    MoveMessagesCommand.class
+})
 public final class QueueCli {
     @Option(
             names = {"-h", "--help"},

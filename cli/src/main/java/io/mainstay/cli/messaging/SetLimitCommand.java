@@ -27,7 +27,8 @@ abstract class SetLimitCommand extends AdminCommand {
     }
 
     @Command(
-            name = "create", aliases = {"update", "set"},
+            name = "create",
+            aliases = {"update", "set"},
             description =
                     "Sets a user limit. Existing connections and channels above it stay open. Requires the ADMIN role.",
             footerHeading = "%nExamples:%n",
@@ -42,7 +43,8 @@ abstract class SetLimitCommand extends AdminCommand {
     }
 
     @Command(
-            name = "create", aliases = {"update", "set"},
+            name = "create",
+            aliases = {"update", "set"},
             description =
                     "Sets a virtual host limit. Existing connections and queues above it are kept. Requires the ADMIN role.",
             footerHeading = "%nExamples:%n",

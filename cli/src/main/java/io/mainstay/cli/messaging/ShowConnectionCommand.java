@@ -23,12 +23,12 @@ final class ShowConnectionCommand extends AdminCommand {
     private String id = "";
 
     @Override
- protected String idsPath() {
- return "/messaging/connections?";
- }
+    protected String idsPath() {
+        return "/messaging/connections?";
+    }
 
- @Override
- protected int run(AdminClient client) {
+    @Override
+    protected int run(AdminClient client) {
         Object response = client.get("/messaging/connections/" + AdminClient.encodeSegment(id));
         show(response, () -> new TextTable("field", "value").addFlattened("", response));
         return ExitCode.OK;

@@ -1,9 +1,9 @@
 package io.mainstay.cli.messaging;
 
-import io.mainstay.cli.ListItemFinder;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.ListItemFinder;
 import io.mainstay.cli.TextTable;
 
 import picocli.CommandLine.Command;

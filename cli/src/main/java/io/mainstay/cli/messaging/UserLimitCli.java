@@ -1,6 +1,7 @@
 package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.Subcommands;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -12,10 +13,11 @@ import picocli.CommandLine.Option;
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay user limit set orders-service max-channels 100 --user root"})
 @Subcommands({
-            ListUserLimitsCommand.class,
-            ShowLimitCommand.OfUser.class, SetLimitCommand.OfUser.class,
-            ClearLimitCommand.OfUser.class
-        })
+    ListUserLimitsCommand.class,
+    ShowLimitCommand.OfUser.class,
+    SetLimitCommand.OfUser.class,
+    ClearLimitCommand.OfUser.class
+})
 public final class UserLimitCli {
     @Option(
             names = {"-h", "--help"},

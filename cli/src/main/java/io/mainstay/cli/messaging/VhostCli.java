@@ -1,6 +1,7 @@
 package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.Subcommands;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -12,12 +13,12 @@ import picocli.CommandLine.Option;
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay vhost list"})
 @Subcommands({
-            ListVhostsCommand.class,
-            ShowVhostCommand.class,
-            CreateVhostCommand.class,
-            DeleteVhostCommand.class,
-            VhostLimitCli.class
-        })
+    ListVhostsCommand.class,
+    ShowVhostCommand.class,
+    CreateVhostCommand.class,
+    DeleteVhostCommand.class,
+    VhostLimitCli.class
+})
 public final class VhostCli {
     @Option(
             names = {"-h", "--help"},

@@ -1,6 +1,7 @@
 package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.Subcommands;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -12,10 +13,11 @@ import picocli.CommandLine.Option;
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay vhost limit set shop max-queues 100 --user root"})
 @Subcommands({
-            ListVhostLimitsCommand.class,
-            ShowLimitCommand.OfVhost.class, SetLimitCommand.OfVhost.class,
-            ClearLimitCommand.OfVhost.class
-        })
+    ListVhostLimitsCommand.class,
+    ShowLimitCommand.OfVhost.class,
+    SetLimitCommand.OfVhost.class,
+    ClearLimitCommand.OfVhost.class
+})
 public final class VhostLimitCli {
     @Option(
             names = {"-h", "--help"},

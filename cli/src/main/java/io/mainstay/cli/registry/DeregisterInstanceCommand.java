@@ -9,7 +9,8 @@ import picocli.CommandLine.Parameters;
 
 /// `mainstay registry cancel`
 @Command(
-        name = "delete", aliases = "cancel",
+        name = "delete",
+        aliases = "cancel",
         description =
                 "Deregisters an instance. A live client registers again on its next heartbeat.",
         footerHeading = "%nExamples:%n",

@@ -23,7 +23,8 @@ import java.util.Set;
 
 /// `mainstay registry instances`
 @Command(
-        name = "list", aliases = "instances",
+        name = "list",
+        aliases = "instances",
         description =
                 "Lists the instances of one service or of all, with their last heartbeat and remaining lease.",
         footerHeading = "%nExamples:%n",

@@ -15,7 +15,8 @@ import java.util.Map;
 
 /// `mainstay registry register`
 @Command(
-        name = "create", aliases = {"update", "register"},
+        name = "create",
+        aliases = {"update", "register"},
         description = {
             "Registers an instance that cannot register itself, for 24 h or the --lease duration. Run the command again to renew the lease."
         },

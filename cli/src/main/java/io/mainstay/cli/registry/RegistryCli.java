@@ -1,6 +1,7 @@
 package io.mainstay.cli.registry;
 
 import io.mainstay.cli.Subcommands;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -12,19 +13,19 @@ import picocli.CommandLine.Option;
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay registry services", "  mainstay registry watch"})
 @Subcommands({
-            ListNamespacesCommand.class,
-            ListServicesCommand.class,
-            ListInstancesCommand.class,
-            ShowInstanceCommand.class,
-            WatchRegistryCommand.class,
-            ListSubscribersCommand.class,
-            RegisterInstanceCommand.class,
-            DeregisterInstanceCommand.class,
-            OverrideInstanceStatusCommand.class,
-            SetInstanceWeightCommand.class,
-            EvictionProtectionCommand.class,
-            EvictProtectedInstancesCommand.class
-        })
+    ListNamespacesCommand.class,
+    ListServicesCommand.class,
+    ListInstancesCommand.class,
+    ShowInstanceCommand.class,
+    WatchRegistryCommand.class,
+    ListSubscribersCommand.class,
+    RegisterInstanceCommand.class,
+    DeregisterInstanceCommand.class,
+    OverrideInstanceStatusCommand.class,
+    SetInstanceWeightCommand.class,
+    EvictionProtectionCommand.class,
+    EvictProtectedInstancesCommand.class
+})
 public final class RegistryCli {
     @Option(
             names = {"-h", "--help"},

@@ -13,7 +13,8 @@ import picocli.CommandLine.Parameters;
 
 /// `mainstay server create`
 @Command(
-        name = "create", aliases = {"update", "save"},
+        name = "create",
+        aliases = {"update", "save"},
         description =
                 "Saves --server, --token, --user and --ca under a name that --server accepts. Verifies the credentials with the node first. Passwords"
                         + " are not saved; tokens are, in a file that only you can read.",

@@ -1,6 +1,7 @@
 package io.mainstay.cli.server;
 
 import io.mainstay.cli.Subcommands;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -14,7 +15,13 @@ import picocli.CommandLine.Option;
             "  mainstay server create prod --server https://10.0.0.5:8700 --user ann",
             "  mainstay status --server prod"
         })
-@Subcommands({ListServersCommand.class, ShowServerCommand.class, SaveServerCommand.class, RemoveServerCommand.class, UseServerCommand.class})
+@Subcommands({
+    ListServersCommand.class,
+    ShowServerCommand.class,
+    SaveServerCommand.class,
+    RemoveServerCommand.class,
+    UseServerCommand.class
+})
 public final class SavedServerCli {
     @Option(
             names = {"-h", "--help"},

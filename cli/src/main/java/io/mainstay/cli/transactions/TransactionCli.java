@@ -1,6 +1,7 @@
 package io.mainstay.cli.transactions;
 
 import io.mainstay.cli.Subcommands;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -16,14 +17,14 @@ import picocli.CommandLine.Option;
             "  mainstay transaction retry --all"
         })
 @Subcommands({
-            ListTransactionsCommand.class,
-            ShowTransactionCommand.class,
-            RetryTransactionCommand.class,
-            CompensateTransactionCommand.class,
-            SkipBranchCommand.class,
-            StopTransactionCommand.class,
-            ListDiscrepanciesCommand.class
-        })
+    ListTransactionsCommand.class,
+    ShowTransactionCommand.class,
+    RetryTransactionCommand.class,
+    CompensateTransactionCommand.class,
+    SkipBranchCommand.class,
+    StopTransactionCommand.class,
+    ListDiscrepanciesCommand.class
+})
 public final class TransactionCli {
     @Option(
             names = {"-h", "--help"},

@@ -2,11 +2,17 @@ package io.mainstay.cli.user;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.ExitCode;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /// `mainstay user token update`
-@Command(name = "update", description = "Replaces a token with a new one and prints it once. Clients that use the old token are rejected from then on.", footerHeading = "%nExamples:%n", footer = {"  mainstay user token update deploy ci --user root"})
+@Command(
+        name = "update",
+        description =
+                "Replaces a token with a new one and prints it once. Clients that use the old token are rejected from then on.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  mainstay user token update deploy ci --user root"})
 final class RotateTokenCommand extends UserAdminCommand {
 
     @Parameters(index = "0", paramLabel = "USER", description = "Owner of the token.")
@@ -17,11 +23,17 @@ final class RotateTokenCommand extends UserAdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-rejectQuiet("token", "");
-// Check that the token exists: the PUT alone would create one.
-findToken(client, name, label);
-Object response = client.put(tokenPath(name, label), null);
-printResult(response, "replaced token " + label + " of user " + name + secretLine(response, "token", "Token"));
+        rejectQuiet("token", "");
+        // Check that the token exists: the PUT alone would create one.
+        findToken(client, name, label);
+        Object response = client.put(tokenPath(name, label), null);
+        printResult(
+                response,
+                "replaced token "
+                        + label
+                        + " of user "
+                        + name
+                        + secretLine(response, "token", "Token"));
         return ExitCode.OK;
     }
 }

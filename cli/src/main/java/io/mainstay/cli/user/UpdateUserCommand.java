@@ -3,16 +3,27 @@ package io.mainstay.cli.user;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
+
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.LinkedHashMap;
-import org.jspecify.annotations.Nullable;
 
 /// `mainstay user update`
-@Command(name = "update", description = "Changes the role or the namespaces of a user. Everything else stays as it is; 'mainstay user password' changes the password.", footerHeading = "%nExamples:%n", footer = {"  mainstay user update ann --role operator --user root", "  mainstay user update shop --namespace team-a --namespace team-b --user root"})
+@Command(
+        name = "update",
+        description =
+                "Changes the role or the namespaces of a user. Everything else stays as it is; 'mainstay user password' changes the password.",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  mainstay user update ann --role operator --user root",
+            "  mainstay user update shop --namespace team-a --namespace team-b --user root"
+        })
 final class UpdateUserCommand extends UserAdminCommand {
 
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of the user.")
@@ -21,7 +32,11 @@ final class UpdateUserCommand extends UserAdminCommand {
     @Option(names = "--role", paramLabel = "ROLE", description = "${COMPLETION-CANDIDATES}.")
     private @Nullable UserRole role;
 
-    @Option(names = {"-n", "--namespace"}, paramLabel = "NAMESPACE", description = "Restricts the user to this namespace; may be repeated. Replaces the previous list.")
+    @Option(
+            names = {"-n", "--namespace"},
+            paramLabel = "NAMESPACE",
+            description =
+                    "Restricts the user to this namespace; may be repeated. Replaces the previous list.")
     private List<String> namespaces = List.of();
 
     @Option(names = "--all-namespaces", description = "Removes the restriction to namespaces.")
@@ -29,22 +44,25 @@ final class UpdateUserCommand extends UserAdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-if (allNamespaces && !namespaces.isEmpty()) {
-throw new CliException(ExitCode.USAGE, "specify either --namespace or --all-namespaces");
-}
-Map<String, Object> body = new LinkedHashMap<>();
-if (role != null) {
-body.put("role", role.name());
-}
-if (allNamespaces || !namespaces.isEmpty()) {
-body.put("namespaces", namespaces);
-}
-if (body.isEmpty()) {
-throw new CliException(ExitCode.USAGE, "nothing to update: specify --role, --namespace or --all-namespaces");
-}
-// Check that the user exists: the PUT alone would try to create one.
-client.get(userPath(name));
-printResult(client.put(userPath(name), body), "updated " + name);
+        if (allNamespaces && !namespaces.isEmpty()) {
+            throw new CliException(
+                    ExitCode.USAGE, "specify either --namespace or --all-namespaces");
+        }
+        Map<String, Object> body = new LinkedHashMap<>();
+        if (role != null) {
+            body.put("role", role.name());
+        }
+        if (allNamespaces || !namespaces.isEmpty()) {
+            body.put("namespaces", namespaces);
+        }
+        if (body.isEmpty()) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "nothing to update: specify --role, --namespace or --all-namespaces");
+        }
+        // Check that the user exists: the PUT alone would try to create one.
+        client.get(userPath(name));
+        printResult(client.put(userPath(name), body), "updated " + name);
         return ExitCode.OK;
     }
 }

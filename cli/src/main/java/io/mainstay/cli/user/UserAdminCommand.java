@@ -1,19 +1,19 @@
 package io.mainstay.cli.user;
 
-import java.util.LinkedHashMap;
-import java.util.ArrayList;
-import java.util.Map;
-import io.mainstay.cli.ListItemFinder;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.ListItemFinder;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /// Base class for commands that manage the users of a running node.
 abstract class UserAdminCommand extends AdminCommand {
@@ -68,6 +68,9 @@ abstract class UserAdminCommand extends AdminCommand {
 
     /// @throws CliException if the user or the token does not exist
     static Object findToken(AdminClient client, String name, String label) {
-        return ListItemFinder.find(tokensOf(client.get(userPath(name))), "token " + label + " of user " + name, token -> label.equals(CliJson.member(token, "label")));
+        return ListItemFinder.find(
+                tokensOf(client.get(userPath(name))),
+                "token " + label + " of user " + name,
+                token -> label.equals(CliJson.member(token, "label")));
     }
 }

@@ -17,7 +17,18 @@ import picocli.CommandLine.Option;
             "  mainstay user init --data /var/lib/mainstay   the first user of a stopped node",
             "  mainstay user list --user root"
         })
-@Subcommands({ListUsersCommand.class, ShowUserCommand.class, AddUserCommand.class, UpdateUserCommand.class, RemoveUserCommand.class, SetUserRoleCommand.class, SetUserNamespacesCommand.class, ChangePasswordCommand.class, UserTokenCli.class, UserLimitCli.class})
+@Subcommands({
+    ListUsersCommand.class,
+    ShowUserCommand.class,
+    AddUserCommand.class,
+    UpdateUserCommand.class,
+    RemoveUserCommand.class,
+    SetUserRoleCommand.class,
+    SetUserNamespacesCommand.class,
+    ChangePasswordCommand.class,
+    UserTokenCli.class,
+    UserLimitCli.class
+})
 public final class UserCli {
     @Option(
             names = {"-h", "--help"},

@@ -1,6 +1,7 @@
 package io.mainstay.cli.user;
 
 import io.mainstay.cli.Subcommands;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -15,7 +16,13 @@ import picocli.CommandLine.Option;
             "  mainstay user token create deploy ci --user root",
             "  MAINSTAY_TOKEN=... mainstay registry services"
         })
-@Subcommands({ListTokensCommand.class, ShowTokenCommand.class, AddTokenCommand.class, RotateTokenCommand.class, RemoveTokenCommand.class})
+@Subcommands({
+    ListTokensCommand.class,
+    ShowTokenCommand.class,
+    AddTokenCommand.class,
+    RotateTokenCommand.class,
+    RemoveTokenCommand.class
+})
 final class UserTokenCli {
     @Option(
             names = {"-h", "--help"},

@@ -155,14 +155,14 @@ public class MainstayClientProperties {
     }
 
     public Duration getHeartbeat() {
- return heartbeat != null ? heartbeat : beat;
- }
+        return heartbeat != null ? heartbeat : beat;
+    }
 
- public void setHeartbeat(Duration heartbeat) {
- this.heartbeat = heartbeat;
- }
+    public void setHeartbeat(Duration heartbeat) {
+        this.heartbeat = heartbeat;
+    }
 
- public Duration getBeat() {
+    public Duration getBeat() {
         return beat;
     }
 

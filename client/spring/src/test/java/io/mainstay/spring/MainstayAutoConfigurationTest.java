@@ -195,6 +195,15 @@ class MainstayAutoConfigurationTest {
     }
 
     private void assertHeartbeatMs(long expected, String... properties) {
-        application.withPropertyValues(properties).run(context -> assertThat(context.getBean(MainstayClientProperties.class).options().build().beat()).hasMillis(expected));
+        application
+                .withPropertyValues(properties)
+                .run(
+                        context ->
+                                assertThat(
+                                                context.getBean(MainstayClientProperties.class)
+                                                        .options()
+                                                        .build()
+                                                        .beat())
+                                        .hasMillis(expected));
     }
 }

@@ -1,14 +1,16 @@
 package io.mainstay.server.command;
 
-import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.CommonOptions;
 import io.mainstay.cli.CommandSubject;
-import picocli.CommandLine.Model.OptionSpec;
-import java.util.Map;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
+import io.mainstay.cli.CommonOptions;
+import io.mainstay.cli.ExitCode;
+
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.Model.OptionSpec;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
 
 /// Generates the Markdown reference of the commands from their help texts: an index, and one page
 /// per top-level command.
@@ -39,10 +41,15 @@ public final class CommandReferencePage {
         Map<String, String> pages = new LinkedHashMap<>();
         StringBuilder index = new StringBuilder(INTRODUCTION);
         for (CommandSubject subject : CommandSubject.values()) {
-            index.append("\n## ").append(subject.title()).append("\n\n| command | description |\n|---|---|\n");
+            index.append("\n## ")
+                    .append(subject.title())
+                    .append("\n\n| command | description |\n|---|---|\n");
             for (CommandLine command : subject.commandsOf(root)) {
                 String path = "cli/" + command.getCommandName() + ".md";
-                appendRow(index, "[`" + command.getCommandName() + "`](" + path + ")", CommandSubject.summary(command));
+                appendRow(
+                        index,
+                        "[`" + command.getCommandName() + "`](" + path + ")",
+                        CommandSubject.summary(command));
                 pages.put(path, renderCommand(command));
             }
         }
@@ -54,12 +61,18 @@ public final class CommandReferencePage {
     }
 
     private static void appendCommonOptions(StringBuilder index, CommandLine root) {
-        index.append("\n## Common options\n\nEvery command accepts `-h` and `--help`. Its help names the sets below that it accepts.\n");
+        index.append(
+                "\n## Common options\n\nEvery command accepts `-h` and `--help`. Its help names the sets below that it accepts.\n");
         for (CommonOptions set : CommonOptions.values()) {
-            index.append("\n### ").append(set.title()).append("\n\n| option | description |\n|---|---|\n");
+            index.append("\n### ")
+                    .append(set.title())
+                    .append("\n\n| option | description |\n|---|---|\n");
             for (OptionSpec option : set.optionsIn(root)) {
                 String value = option.arity().max() == 0 ? "" : " " + option.paramLabel();
-                appendRow(index, "`" + String.join("`, `", option.names()) + value + "`", String.join(" ", option.description()));
+                appendRow(
+                        index,
+                        "`" + String.join("`, `", option.names()) + value + "`",
+                        String.join(" ", option.description()));
             }
         }
     }
@@ -70,13 +83,17 @@ public final class CommandReferencePage {
 
     private static String renderCommand(CommandLine command) {
         StringBuilder page = new StringBuilder("# " + command.getCommandSpec().qualifiedName());
-        page.append("\n\nGenerated from the help texts. See also the [common options](../cli.md#common-options) and [exit codes](../cli.md#exit-codes).\n");
+        page.append(
+                "\n\nGenerated from the help texts. See also the [common options](../cli.md#common-options) and [exit codes](../cli.md#exit-codes).\n");
         appendUsage(page, command);
         return page.toString();
     }
 
     private static void appendUsage(StringBuilder page, CommandLine command) {
-        String usage = command.setUsageHelpAutoWidth(false).setUsageHelpWidth(100).getUsageMessage(Ansi.OFF);
+        String usage =
+                command.setUsageHelpAutoWidth(false)
+                        .setUsageHelpWidth(100)
+                        .getUsageMessage(Ansi.OFF);
         page.append("\n```\n");
         usage.lines().forEach(line -> page.append(line.stripTrailing()).append('\n'));
         page.append("```\n");

@@ -63,7 +63,8 @@ public final class ConfigCommand {
 
     /// `mainstay config show`
     @Command(
-            name = "show", aliases = "describe",
+            name = "show",
+            aliases = "describe",
             description = "Shows the keys that are set; with --effective also the defaults.",
             footerHeading = "%nExamples:%n",
             footer = {"  mainstay config show --effective --origin"})

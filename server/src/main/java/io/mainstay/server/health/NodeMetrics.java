@@ -65,17 +65,25 @@ public final class NodeMetrics implements MetricRegistry, AutoCloseable {
     private void registerJournal(Journal journal) {
         FunctionCounter.builder("mainstay.journal.appended", journal, j -> j.stats().end())
                 .baseUnit("bytes")
-                .description("Bytes appended to the journal").register(meters);
+                .description("Bytes appended to the journal")
+                .register(meters);
         FunctionCounter.builder("mainstay.journal.syncs", journal, j -> j.stats().syncs())
-                .description("Syncs of the journal to disk").register(meters);
+                .description("Syncs of the journal to disk")
+                .register(meters);
         FunctionCounter.builder("mainstay.journal.sync", journal, j -> j.stats().syncNanos() / 1e9)
                 .baseUnit("seconds")
-                .description("Time spent in syncs of the journal").register(meters);
+                .description("Time spent in syncs of the journal")
+                .register(meters);
         Gauge.builder("mainstay.journal.segments", journal, j -> j.stats().segments())
-                .description("Number of journal segment files").register(meters);
+                .description("Number of journal segment files")
+                .register(meters);
         Gauge.builder("mainstay.journal.failed", journal, j -> j.hasFailed() ? 1 : 0)
-                .description("Whether a write or sync has failed, so that the journal rejects all records").register(meters);
-        Gauge.builder("mainstay.journal.full", journal, j -> j.isFull() ? 1 : 0).description("Whether free disk space is below disk.watermark-bytes").register(meters);
+                .description(
+                        "Whether a write or sync has failed, so that the journal rejects all records")
+                .register(meters);
+        Gauge.builder("mainstay.journal.full", journal, j -> j.isFull() ? 1 : 0)
+                .description("Whether free disk space is below disk.watermark-bytes")
+                .register(meters);
     }
 
     private void registerGroup(RaftGroup group) {
@@ -85,7 +93,8 @@ public final class NodeMetrics implements MetricRegistry, AutoCloseable {
                         group,
                         g -> g.status().role() == RaftGroup.Role.LEADER ? 1 : 0)
                 .tags(tags)
-                .description("Whether this node leads the raft group").register(meters);
+                .description("Whether this node leads the raft group")
+                .register(meters);
         Gauge.builder("mainstay.group.served", group, g -> g.status().role().hasLeader() ? 1 : 0)
                 .description("Whether the raft group has a leader, on this node or another")
                 .tags(tags)
@@ -97,10 +106,13 @@ public final class NodeMetrics implements MetricRegistry, AutoCloseable {
                 .register(meters);
         FunctionCounter.builder("mainstay.group.applied", group, g -> g.status().appliedOffset())
                 .tags(tags)
-                .description("Offset of the last entry that this node has applied in the raft group").register(meters);
+                .description(
+                        "Offset of the last entry that this node has applied in the raft group")
+                .register(meters);
         FunctionCounter.builder("mainstay.group.rebuilds", group, g -> g.status().rebuilds())
                 .tags(tags)
-                .description("Times that the raft group was fenced and rebuilt in this process").register(meters);
+                .description("Times that the raft group was fenced and rebuilt in this process")
+                .register(meters);
     }
 
     /// Registers the node-level metrics that operators and alerts use.
@@ -123,7 +135,8 @@ public final class NodeMetrics implements MetricRegistry, AutoCloseable {
         }
         Gauge.builder("mainstay.disk.free", core.platform().disk(), NodeMetrics::freeBytes)
                 .baseUnit("bytes")
-                .description("Usable space on the data directory's disk").register(meters);
+                .description("Usable space on the data directory's disk")
+                .register(meters);
         Instant expiry = health.certificateExpiry();
         double expirySeconds = expiry == null ? Double.NaN : expiry.getEpochSecond();
         Gauge.builder("mainstay.certificate.end", () -> expirySeconds)
@@ -184,7 +197,8 @@ public final class NodeMetrics implements MetricRegistry, AutoCloseable {
                 .register(meters);
         Gauge.builder("mainstay.memory.watermark", memory, MemoryAlarm::limitBytes)
                 .baseUnit("bytes")
-                .description("Live memory above which publishers are blocked").register(meters);
+                .description("Live memory above which publishers are blocked")
+                .register(meters);
     }
 
     public void registerTracing(NodeTracing tracing) {

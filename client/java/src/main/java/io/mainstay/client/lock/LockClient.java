@@ -284,12 +284,14 @@ public final class LockClient implements AutoCloseable {
     }
 
     /// Alias of [#tryBarrier].
-    public Optional<HeldLock> tryMeet(String barrier, int size, Duration wait) throws InterruptedException {
+    public Optional<HeldLock> tryMeet(String barrier, int size, Duration wait)
+            throws InterruptedException {
         return tryBarrier(barrier, size, wait);
     }
 
     /// Alias of [#addToFilter].
-    public void remember(String filter, int expected, Collection<String> keys) throws InterruptedException {
+    public void remember(String filter, int expected, Collection<String> keys)
+            throws InterruptedException {
         addToFilter(filter, expected, keys);
     }
 

@@ -1,7 +1,5 @@
 package io.mainstay.client.lock;
 
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -20,6 +18,8 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -36,7 +36,7 @@ class LockClientTest {
     private final CountDownLatch lockRequested = new CountDownLatch(1);
     private final AtomicInteger releases = new AtomicInteger();
     private final List<String> requests = new CopyOnWriteArrayList<>();
- private HttpServer node;
+    private HttpServer node;
 
     /// Whether the node grants locks; if not, it keeps their requests waiting.
     private volatile boolean grantsLocks = true;
@@ -62,7 +62,7 @@ class LockClientTest {
     private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
             requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath());
- int status = 200;
+            int status = 200;
             if (exchange.getRequestURI().getPath().contains("/locks/")) {
                 if (exchange.getRequestMethod().equals("DELETE")) {
                     status = releases.incrementAndGet() <= releasesToFail ? 503 : 200;
@@ -128,6 +128,13 @@ class LockClientTest {
         }
         String filter = " /api/v1/coordination/filters/products";
         String barrier = "PUT /api/v1/coordination/locks/barrier:start";
-        assertThat(requests).containsSubsequence("POST" + filter, "POST" + filter, "GET" + filter, "GET" + filter, barrier, barrier);
+        assertThat(requests)
+                .containsSubsequence(
+                        "POST" + filter,
+                        "POST" + filter,
+                        "GET" + filter,
+                        "GET" + filter,
+                        barrier,
+                        barrier);
     }
 }

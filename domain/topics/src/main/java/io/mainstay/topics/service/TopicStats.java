@@ -60,7 +60,9 @@ record TopicStats(int topics, int partitions, long records, long bytes) {
 
     static void register(TopicStore topicStore, MetricRegistry meters) {
         meters.gauge(Metric.of("mainstay.topics", "Number of topics"), () -> of(topicStore).topics);
-        meters.gauge(Metric.of("mainstay.topic.partitions", "Number of topic partitions"), () -> of(topicStore).partitions);
+        meters.gauge(
+                Metric.of("mainstay.topic.partitions", "Number of topic partitions"),
+                () -> of(topicStore).partitions);
         meters.gauge(
                 Metric.of("mainstay.topic.records", "Records retained in topics"),
                 () -> of(topicStore).records);

@@ -16,7 +16,8 @@ import java.util.Set;
 public final class ReplicaCountRules {
 
     /// The stored name; see [ReplicasArgumentAlias].
- static final String ARGUMENT = "x-copies";
+    static final String ARGUMENT = "x-copies";
+
     static final String POLICY_KEY = "copies";
 
     private static final String LOCATOR = "queue-leader-locator";

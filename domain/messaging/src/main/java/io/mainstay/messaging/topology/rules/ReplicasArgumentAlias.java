@@ -1,12 +1,13 @@
 package io.mainstay.messaging.topology.rules;
 
-import org.jspecify.annotations.Nullable;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.api.VhostView;
+import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
 import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.api.TopologyOutcome.Rejected;
-import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
+import io.mainstay.messaging.api.VhostView;
+
+import org.jspecify.annotations.Nullable;
 
 /// Translates the queue argument `x-replicas` to `x-copies`, its name in the raft log.
 ///
@@ -24,11 +25,19 @@ public final class ReplicasArgumentAlias {
     public static @Nullable Rejected validate(DeclareQueue request, @Nullable VhostView vhost) {
         Object alias = request.arguments().get(ALIAS);
         Object stored = request.arguments().get(STORED);
-        if (alias == null || stored == null || isEqual(alias, stored) || isStoredVerbatim(request, vhost)) {
+        if (alias == null
+                || stored == null
+                || isEqual(alias, stored)
+                || isStoredVerbatim(request, vhost)) {
             return null;
         }
-        return new Rejected(Reason.PRECONDITION_FAILED,
-                "invalid arg '%s' for %s: differs from '%s', which is another name for it".formatted(ALIAS, RabbitResourceNames.queue(request.vhost(), request.name()), STORED));
+        return new Rejected(
+                Reason.PRECONDITION_FAILED,
+                "invalid arg '%s' for %s: differs from '%s', which is another name for it"
+                        .formatted(
+                                ALIAS,
+                                RabbitResourceNames.queue(request.vhost(), request.name()),
+                                STORED));
     }
 
     /// Returns the declaration to propose.
@@ -37,13 +46,24 @@ public final class ReplicasArgumentAlias {
         if (replicas == null || isStoredVerbatim(request, vhost)) {
             return request;
         }
-        return new DeclareQueue(request.vhost(), request.name(), request.durable(), request.autoDelete(), request.owner(), request.arguments().without(ALIAS).with(STORED, replicas));
+        return new DeclareQueue(
+                request.vhost(),
+                request.name(),
+                request.durable(),
+                request.autoDelete(),
+                request.owner(),
+                request.arguments().without(ALIAS).with(STORED, replicas));
     }
 
     /// Words a rejection with `x-replicas`, unless the client itself sent `x-copies`.
     public static TopologyOutcome reword(DeclareQueue request, TopologyOutcome outcome) {
-        if (outcome instanceof Rejected(Reason reason, String message) && request.arguments().get(STORED) == null) {
-            return new Rejected(reason, message.replaceFirst("^(invalid|inequivalent) arg '" + STORED + "'", "$1 arg '" + ALIAS + "'"));
+        if (outcome instanceof Rejected(Reason reason, String message)
+                && request.arguments().get(STORED) == null) {
+            return new Rejected(
+                    reason,
+                    message.replaceFirst(
+                            "^(invalid|inequivalent) arg '" + STORED + "'",
+                            "$1 arg '" + ALIAS + "'"));
         }
         return outcome;
     }

@@ -1,6 +1,5 @@
 package io.mainstay.messaging.topology.service;
 
-import io.mainstay.messaging.topology.rules.ReplicasArgumentAlias;
 import io.mainstay.kernel.group.CommandBatcher;
 import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
 import io.mainstay.kernel.group.MachineId;
@@ -25,6 +24,7 @@ import io.mainstay.messaging.topology.command.TopologyCommand.DeclareSingleRepli
 import io.mainstay.messaging.topology.command.TopologyCommandCodec;
 import io.mainstay.messaging.topology.rules.EquivalenceRules;
 import io.mainstay.messaging.topology.rules.QueueRules;
+import io.mainstay.messaging.topology.rules.ReplicasArgumentAlias;
 import io.mainstay.messaging.topology.rules.TopologyChangeRules;
 import io.mainstay.messaging.topology.state.TopologyMachine;
 
@@ -95,7 +95,9 @@ public final class TopologyService implements Topology {
 
     @Override
     public CompletableFuture<TopologyOutcome> change(TopologyChange request) {
-        return request instanceof DeclareQueue queue ? declareQueue(queue) : validateAndPropose(request);
+        return request instanceof DeclareQueue queue
+                ? declareQueue(queue)
+                : validateAndPropose(request);
     }
 
     private CompletableFuture<TopologyOutcome> declareQueue(DeclareQueue request) {
@@ -105,7 +107,8 @@ public final class TopologyService implements Topology {
             return CompletableFuture.completedFuture(conflict);
         }
         DeclareQueue normalized = ReplicasArgumentAlias.normalize(request, vhost);
-        return validateAndPropose(QueueRules.withDefaultType(normalized, vhost)).thenApply(outcome -> ReplicasArgumentAlias.reword(request, outcome));
+        return validateAndPropose(QueueRules.withDefaultType(normalized, vhost))
+                .thenApply(outcome -> ReplicasArgumentAlias.reword(request, outcome));
     }
 
     private CompletableFuture<TopologyOutcome> validateAndPropose(TopologyChange change) {

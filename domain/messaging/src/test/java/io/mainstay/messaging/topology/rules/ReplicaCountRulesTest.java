@@ -1,11 +1,11 @@
 package io.mainstay.messaging.topology.rules;
 
-import io.mainstay.messaging.api.QueueView;
 import static io.mainstay.messaging.topology.TopologyFixture.VHOST;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.cluster.SlotMap;
+import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
 import io.mainstay.messaging.api.TopologyChange.PutPolicy;
@@ -74,7 +74,8 @@ class ReplicaCountRulesTest {
 
     @Test
     void replicasArgumentSetsTheReplicaCount() {
-        DeclareQueue request = ReplicasArgumentAlias.normalize(queue(Map.of("x-replicas", 1)), vhost());
+        DeclareQueue request =
+                ReplicasArgumentAlias.normalize(queue(Map.of("x-replicas", 1)), vhost());
 
         assertThat(ReplicaCountRules.isSingleReplica(request, vhost())).isTrue();
     }
@@ -85,8 +86,12 @@ class ReplicaCountRulesTest {
         apply(original);
         QueueView existing = Objects.requireNonNull(vhost().queue("orders"));
 
-        assertThat(EquivalenceRules.compare(existing, ReplicasArgumentAlias.normalize(original, vhost()))).isNull();
-        DeclareQueue changed = ReplicasArgumentAlias.normalize(queue(Map.of("x-replicas", 3)), vhost());
+        assertThat(
+                        EquivalenceRules.compare(
+                                existing, ReplicasArgumentAlias.normalize(original, vhost())))
+                .isNull();
+        DeclareQueue changed =
+                ReplicasArgumentAlias.normalize(queue(Map.of("x-replicas", 3)), vhost());
         assertThat(EquivalenceRules.compare(existing, changed)).isNotNull();
     }
 }

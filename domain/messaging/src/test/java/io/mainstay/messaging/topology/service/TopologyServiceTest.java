@@ -1,6 +1,5 @@
 package io.mainstay.messaging.topology.service;
 
-import java.util.Map;
 import static io.mainstay.messaging.topology.TopologyFixture.VHOST;
 import static io.mainstay.messaging.topology.TopologyFixture.bind;
 import static io.mainstay.messaging.topology.TopologyFixture.declare;
@@ -36,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -158,15 +158,20 @@ class TopologyServiceTest {
         assertThat(declared.queue().arguments().values()).isEqualTo(Map.of("x-copies", 3));
         assertThat(change(orders(Map.of("x-replicas", 3L)))).isInstanceOf(Done.class);
         assertThat(change(orders(Map.of("x-copies", 3)))).isInstanceOf(Done.class);
-        assertThat(change(orders(Map.of("x-copies", 3, "x-replicas", 3L)))).isInstanceOf(Done.class);
-        assertThat(((Rejected) change(orders(Map.of("x-replicas", 1)))).message()).startsWith("inequivalent arg 'x-replicas'");
-        assertThat(((Rejected) change(orders(Map.of("x-copies", 1)))).message()).startsWith("inequivalent arg 'x-copies'");
+        assertThat(change(orders(Map.of("x-copies", 3, "x-replicas", 3L))))
+                .isInstanceOf(Done.class);
+        assertThat(((Rejected) change(orders(Map.of("x-replicas", 1)))).message())
+                .startsWith("inequivalent arg 'x-replicas'");
+        assertThat(((Rejected) change(orders(Map.of("x-copies", 1)))).message())
+                .startsWith("inequivalent arg 'x-copies'");
     }
 
     @Test
     void invalidOrContradictoryReplicasArgumentIsRejected() throws Exception {
-        assertThat(((Rejected) change(orders(Map.of("x-replicas", 0)))).message()).startsWith("invalid arg 'x-replicas'");
-        assertThat(((Rejected) change(orders(Map.of("x-replicas", 3, "x-copies", 1)))).reason()).isEqualTo(Reason.PRECONDITION_FAILED);
+        assertThat(((Rejected) change(orders(Map.of("x-replicas", 0)))).message())
+                .startsWith("invalid arg 'x-replicas'");
+        assertThat(((Rejected) change(orders(Map.of("x-replicas", 3, "x-copies", 1)))).reason())
+                .isEqualTo(Reason.PRECONDITION_FAILED);
         assertThat(queues()).isEmpty();
     }
 }
