@@ -5,7 +5,7 @@ import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.engine.GroupWiring;
 import io.mainstay.kernel.group.engine.InitialVoters;
 import io.mainstay.kernel.group.log.BatchRef;
-import io.mainstay.kernel.group.log.GroupStorage;
+import io.mainstay.kernel.group.engine.GroupStorage;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.log.LogEntryCodec;
 import io.mainstay.kernel.group.log.ReplayDispatcher;

@@ -1,7 +1,7 @@
 package io.mainstay.kernel.group;
 
 import io.mainstay.common.Check;
-import io.mainstay.kernel.group.proposal.LargePayload;
+import io.mainstay.kernel.group.log.LargePayload;
 import io.mainstay.kernel.group.proposal.PendingBytesLimiter;
 
 import org.jspecify.annotations.Nullable;

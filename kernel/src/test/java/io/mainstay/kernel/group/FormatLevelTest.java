@@ -2,7 +2,7 @@ package io.mainstay.kernel.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.kernel.group.engine.StateMachineSet;
+import io.mainstay.kernel.group.replica.StateMachineSet;
 import io.mainstay.kernel.group.log.LogEntryCodec;
 
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,6 @@
 package io.mainstay.kernel.group;
 
-import io.mainstay.kernel.group.proposal.LargePayload;
+import io.mainstay.kernel.group.log.LargePayload;
 
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -1,11 +1,11 @@
 package io.mainstay.kernel.group.engine;
 
+import io.mainstay.kernel.group.replica.StateMachineSet;
 import io.mainstay.kernel.group.NewerFormatException;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.log.BatchRef;
 import io.mainstay.kernel.group.log.JournalRaftLog;
-import io.mainstay.kernel.group.log.LargeCommandReader;
 import io.mainstay.kernel.group.log.LogEntryCodec;
 import io.mainstay.kernel.group.payload.JournalPayloadStore;
 import io.mainstay.kernel.group.payload.LivePayloads;

@@ -8,11 +8,10 @@ import io.mainstay.kernel.group.log.BatchMemoryPool;
 import io.mainstay.kernel.group.log.JournalStateStore;
 import io.mainstay.kernel.group.log.LargeCommandWriter;
 import io.mainstay.kernel.group.proposal.EarlyAckQueue;
-import io.mainstay.kernel.group.proposal.LargePayload;
+import io.mainstay.kernel.group.log.LargePayload;
 import io.mainstay.kernel.group.proposal.ProposalAdmission;
 import io.mainstay.kernel.group.snapshot.SnapshotStore;
 import io.mainstay.kernel.group.transport.RaftFrame;
-import io.mainstay.kernel.group.transport.RaftFrameDispatcher;
 
 import org.apache.kafka.raft.BatchReader;
 import org.apache.kafka.raft.KafkaRaftClient;

@@ -1,11 +1,11 @@
 package io.mainstay.kernel.group.engine;
 
+import io.mainstay.kernel.group.replica.StateMachineSet;
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.GroupCommit;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.engine.GroupApplier.SnapshotListener;
-import io.mainstay.kernel.group.log.GroupStorage;
 import io.mainstay.kernel.group.payload.PayloadCache;
 import io.mainstay.kernel.group.payload.PayloadRepair;
 import io.mainstay.kernel.group.transport.RaftOutbox;

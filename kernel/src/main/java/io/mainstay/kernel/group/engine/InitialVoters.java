@@ -1,7 +1,6 @@
 package io.mainstay.kernel.group.engine;
 
 import io.mainstay.kernel.directory.NodeIdentity;
-import io.mainstay.kernel.group.transport.PeerChannel;
 
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.raft.Endpoints;

@@ -1,6 +1,5 @@
 package io.mainstay.kernel.group.engine;
 
-import io.mainstay.kernel.group.transport.PeerChannel;
 
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;

@@ -4,7 +4,6 @@ import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.log.JournalSyncPolicy;
 import io.mainstay.kernel.group.payload.PayloadRelocator;
 import io.mainstay.kernel.group.proposal.CommitLinger;
-import io.mainstay.kernel.group.snapshot.BackupFilePin;
 import io.mainstay.kernel.group.transport.IoPoller;
 import io.mainstay.kernel.group.transport.RaftOutbox;
 import io.mainstay.kernel.journal.Journal;

@@ -13,13 +13,13 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 
 /// Checks whether a corrupt batch still has intact framing, so that its entries can be located.
-final class BatchLayoutCheck {
+public final class BatchLayoutCheck {
 
     private BatchLayoutCheck() {}
 
     /// Returns true if the batch header matches the journal's record header and the entries exactly
     /// fill the batch. Corrupt entry lengths would not add up.
-    static boolean isIntact(ByteBuffer batch, long baseOffset, long lastOffset, int epoch) {
+    public static boolean isIntact(ByteBuffer batch, long baseOffset, long lastOffset, int epoch) {
         try {
             Iterator<MutableRecordBatch> batches =
                     MemoryRecords.readableRecords(batch.duplicate()).batches().iterator();

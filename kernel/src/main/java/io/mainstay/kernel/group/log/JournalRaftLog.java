@@ -56,7 +56,7 @@ public class JournalRaftLog implements RaftLog {
 
     /// Notifies the engine's control record reader of truncations, which it would miss, and of
     /// ranges that it can skip.
-    interface ControlRecordListener {
+    public interface ControlRecordListener {
 
         ControlRecordListener NONE =
                 new ControlRecordListener() {
@@ -85,7 +85,7 @@ public class JournalRaftLog implements RaftLog {
     // --- start -------------------------------------------------------------------------------
 
     /// Handles one record of the journal replay.
-    void onReplay(
+    public void onReplay(
             RecordType type,
             long baseOffset,
             long lastOffset,
@@ -124,7 +124,7 @@ public class JournalRaftLog implements RaftLog {
         }
     }
 
-    void setControlRecordListener(ControlRecordListener listener) {
+    public void setControlRecordListener(ControlRecordListener listener) {
         controlRecordListener = listener;
     }
 
@@ -390,7 +390,7 @@ public class JournalRaftLog implements RaftLog {
     }
 
     /// Discards the whole log; it continues after the given snapshot.
-    void resetToSnapshot(OffsetAndEpoch id) {
+    public void resetToSnapshot(OffsetAndEpoch id) {
         resetTo(id);
         controlRecordListener.onTruncated(-1);
         journal.append(

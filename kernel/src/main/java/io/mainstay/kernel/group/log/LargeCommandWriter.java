@@ -1,7 +1,6 @@
 package io.mainstay.kernel.group.log;
 
 import io.mainstay.kernel.group.Proposal;
-import io.mainstay.kernel.group.proposal.LargePayload;
 
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,6 @@ package io.mainstay.kernel.group.log;
 
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.LargeCommands;
-import io.mainstay.kernel.group.proposal.LargePayload;
 
 import java.nio.ByteBuffer;
 

@@ -4,7 +4,7 @@ import io.mainstay.common.Check;
 import io.mainstay.kernel.group.LargeCommands;
 import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.engine.StateMachineSet;
+import io.mainstay.kernel.group.replica.StateMachineSet;
 
 import java.util.Arrays;
 

@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group.proposal;
 
+import io.mainstay.kernel.group.log.LargePayload;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.ProposalOutcome.Reason;

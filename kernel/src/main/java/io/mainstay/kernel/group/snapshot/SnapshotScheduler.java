@@ -4,7 +4,7 @@ import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.StateMachine.FrozenState;
 import io.mainstay.kernel.group.engine.GroupApplier.SnapshotListener;
 import io.mainstay.kernel.group.engine.LocalGroup;
-import io.mainstay.kernel.group.engine.StateMachineSet;
+import io.mainstay.kernel.group.replica.StateMachineSet;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.payload.JournalPayloadStore;
 import io.mainstay.platform.Threads;

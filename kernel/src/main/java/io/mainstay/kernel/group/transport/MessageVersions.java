@@ -41,7 +41,7 @@ public record MessageVersions(Map<Short, Range> ranges) {
     }
 
     /// Returns the highest version of a message that both nodes support, or -1.
-    short highestCommon(short api) {
+    public short highestCommon(short api) {
         Range theirs = ranges.get(api);
         Range own = SUPPORTED.ranges.get(api);
         if (theirs == null || own == null) {

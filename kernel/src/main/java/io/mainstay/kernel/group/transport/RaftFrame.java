@@ -40,7 +40,7 @@ public record RaftFrame(
     public static final byte REQUEST = 1;
 
     /// A response of the raft engine.
-    static final byte RESPONSE = 2;
+    public static final byte RESPONSE = 2;
 
     /// A leader asks a voter to confirm its leadership; the body is its term.
     public static final byte LEADER_CHECK_REQUEST = 3;
@@ -59,7 +59,7 @@ public record RaftFrame(
     public static final byte READ_INDEX_RESPONSE = 8;
 
     /// A [PayloadChunk], followed by the body of a [#PROPOSAL] with the head of the large command.
-    static final byte LARGE_PROPOSAL = 9;
+    public static final byte LARGE_PROPOSAL = 9;
 
     /// The leader's response to a chunk: proposal number (8), payload bytes received so far (4).
     public static final byte PAYLOAD_RECEIVED = 10;

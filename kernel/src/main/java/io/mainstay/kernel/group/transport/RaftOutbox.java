@@ -27,17 +27,17 @@ public final class RaftOutbox {
     }
 
     /// Returns the sync position for a frame that depends on everything written so far.
-    long journalEnd() {
+    public long journalEnd() {
         return journal.end();
     }
 
     /// Returns the message versions that `node` supports, or null while it is unreachable.
-    @Nullable MessageVersions versionsOf(int node) {
+    public @Nullable MessageVersions versionsOf(int node) {
         return link.versionsOf(node);
     }
 
     /// See [PeerLink#peers].
-    List<Integer> peers() {
+    public List<Integer> peers() {
         return link.peers();
     }
 

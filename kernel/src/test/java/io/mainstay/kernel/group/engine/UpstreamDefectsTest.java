@@ -9,7 +9,6 @@ import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.SimNode;
 import io.mainstay.kernel.group.engine.InitialVoters.Voter;
 import io.mainstay.kernel.group.log.EntrySerde;
-import io.mainstay.kernel.group.log.GroupStorage;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.log.JournalStateStore;
 import io.mainstay.kernel.group.payload.PayloadCache;

@@ -1,4 +1,4 @@
-package io.mainstay.kernel.group.proposal;
+package io.mainstay.kernel.group.log;
 
 import java.nio.ByteBuffer;
 

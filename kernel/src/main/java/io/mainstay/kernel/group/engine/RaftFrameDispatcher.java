@@ -1,8 +1,6 @@
-package io.mainstay.kernel.group.transport;
+package io.mainstay.kernel.group.engine;
 
-import io.mainstay.kernel.group.engine.FetchExpirationService;
-import io.mainstay.kernel.group.engine.QuorumMembership;
-import io.mainstay.kernel.group.engine.ReadIndex;
+import io.mainstay.kernel.group.transport.RaftFrame;
 import io.mainstay.kernel.group.proposal.ForwardedProposalHandler;
 import io.mainstay.kernel.group.proposal.ProposalForwarder;
 

@@ -1,11 +1,11 @@
-package io.mainstay.kernel.group.transport;
+package io.mainstay.kernel.group.engine;
 
+import io.mainstay.kernel.group.transport.RaftOutbox;
+import io.mainstay.kernel.group.transport.RaftFrame;
+import io.mainstay.kernel.group.transport.MessageVersions;
+import io.mainstay.kernel.group.transport.HoldRules;
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.GroupKind;
-import io.mainstay.kernel.group.engine.EngineAccess;
-import io.mainstay.kernel.group.engine.EngineClock;
-import io.mainstay.kernel.group.engine.InitialVoters;
-import io.mainstay.kernel.group.engine.LocalGroup;
 import io.mainstay.kernel.group.log.JournalStateStore;
 import io.mainstay.kernel.group.snapshot.SnapshotFetcher;
 

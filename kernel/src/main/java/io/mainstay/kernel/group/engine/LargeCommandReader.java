@@ -1,9 +1,12 @@
-package io.mainstay.kernel.group.log;
+package io.mainstay.kernel.group.engine;
 
+import io.mainstay.kernel.group.log.LogEntryCodec;
+import io.mainstay.kernel.group.log.JournalRaftLog;
+import io.mainstay.kernel.group.log.BatchRef;
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.LargeCommands;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.engine.StateMachineSet;
+import io.mainstay.kernel.group.replica.StateMachineSet;
 import io.mainstay.kernel.journal.Journal;
 
 import org.apache.kafka.common.record.internal.Record;

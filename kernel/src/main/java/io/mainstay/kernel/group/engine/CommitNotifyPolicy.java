@@ -1,4 +1,4 @@
-package io.mainstay.kernel.group.transport;
+package io.mainstay.kernel.group.engine;
 
 import io.mainstay.kernel.group.GroupKind;
 

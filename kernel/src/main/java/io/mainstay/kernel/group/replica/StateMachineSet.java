@@ -1,4 +1,4 @@
-package io.mainstay.kernel.group.engine;
+package io.mainstay.kernel.group.replica;
 
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.FormatLevel;
@@ -117,7 +117,7 @@ public final class StateMachineSet {
     }
 
     /// Whether all commands of an entry are [cheap][StateMachine#isCheapToApply].
-    boolean isCheapToApply(ByteBuffer entry) {
+    public boolean isCheapToApply(ByteBuffer entry) {
         if (LogEntryCodec.isLarge(entry)) {
             return false;
         }
@@ -169,7 +169,7 @@ public final class StateMachineSet {
     }
 
     /// Returns the minimum of [StateMachine#payloadsCachedFrom] over all state machines.
-    long payloadsCachedFrom(long end) {
+    public long payloadsCachedFrom(long end) {
         long lowest = Long.MAX_VALUE;
         for (StateMachine<?, ?> machine : byNumber.values()) {
             lowest = Math.min(lowest, machine.payloadsCachedFrom(end));
@@ -202,7 +202,7 @@ public final class StateMachineSet {
         return directories;
     }
 
-    void publish(long appliedOffset) {
+    public void publish(long appliedOffset) {
         byNumber.values().forEach(machine -> machine.publish(appliedOffset));
     }
 
@@ -344,7 +344,7 @@ public final class StateMachineSet {
     private record Section(int version, ByteBuffer bytes) {}
 
     /// Returns one digest per state machine, in number order.
-    List<Long> digests() {
+    public List<Long> digests() {
         List<Long> digests = new ArrayList<>();
         byNumber.values().forEach(machine -> digests.add(machine.digest()));
         return digests;

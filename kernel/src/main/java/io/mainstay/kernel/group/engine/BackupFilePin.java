@@ -1,6 +1,5 @@
-package io.mainstay.kernel.group.snapshot;
+package io.mainstay.kernel.group.engine;
 
-import io.mainstay.kernel.group.engine.WorkSignal;
 import io.mainstay.kernel.journal.Journal;
 
 import java.io.Closeable;
