@@ -101,6 +101,7 @@ final class DependencyRules {
     Map<String, ArchRule> rules() {
         Map<String, ArchRule> rules = new LinkedHashMap<>();
         layers(rules);
+        raftGroups(rules);
         domains(rules);
         heads(rules);
         rules.put(
@@ -188,6 +189,18 @@ final class DependencyRules {
         rules.put("platform knows no kernel", noneOf(in(root + ".platform.."), above));
         above.add(root + ".platform..");
         rules.put("common knows the JDK only", noneOf(in(root + ".common.."), above));
+    }
+
+    /// The package `kernel.group` is exempt from these rules: its subpackages use its types, and
+    /// `RaftGroups` assembles them.
+    private void raftGroups(Map<String, ArchRule> rules) {
+        String engine = root + ".kernel.group.engine..";
+        rules.put(
+                "the other parts of a raft group do not depend on its engine",
+                noneOf(in(root + ".kernel.group.*..").and(not(in(engine))), List.of(engine)));
+        rules.put(
+                "the parts of a raft group form no cycle",
+                slices().matching(root + ".kernel.group.(*)..").should().beFreeOfCycles());
     }
 
     private void domains(Map<String, ArchRule> rules) {

@@ -1,5 +1,7 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.kernel.group.snapshot.SnapshotListener;
+import io.mainstay.kernel.group.proposal.CommitLinger;
 import io.mainstay.common.Check;
 import io.mainstay.kernel.directory.DirectoryUpgrade;
 import io.mainstay.kernel.directory.NodeIdentity;
@@ -64,7 +66,7 @@ public final class RaftGroups implements AutoCloseable {
     private static final long FOLLOWER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /// See [#setCommitDelay].
-    public static final Duration DEFAULT_COMMIT_DELAY = Duration.ofMillis(1);
+    public static final Duration DEFAULT_COMMIT_DELAY = CommitLinger.DEFAULT_MAX_DELAY;
 
     private final Platform platform;
     private final Journal journal;
@@ -277,7 +279,7 @@ public final class RaftGroups implements AutoCloseable {
             storage.payloads().discardReplayed();
         }
         storage.log().onReplayFinished();
-        GroupApplier.SnapshotListener snapshotListener =
+        SnapshotListener snapshotListener =
                 (snapshot, timeMs) ->
                         runOnDriver(() -> engine(id).onSnapshotWritten(snapshot, timeMs));
         GroupApplier applier = factory.newApplier(group, storage, machines, snapshotListener);
@@ -387,7 +389,7 @@ public final class RaftGroups implements AutoCloseable {
     ///
     /// @throws IOException if another backup has pinned them
     public Closeable pinFiles() throws IOException {
-        return scheduler.filePin().pin();
+        return scheduler.pinFiles();
     }
 
     /// Whether this node is the only voter of all its groups. Otherwise acknowledged writes may not
@@ -491,13 +493,13 @@ public final class RaftGroups implements AutoCloseable {
     /// Sets a group's disk state, which determines how it rejects writes that free no space when
     /// disks are low.
     public void setDiskQuorum(int group, DiskQuorum disks) {
-        runner(group).group().diskQuorum = disks;
+        runner(group).group().proposals.setDiskQuorum(disks);
     }
 
     /// Whether any group is in the state [DiskQuorum#MAJORITY_IS_LOW].
     public boolean isQuorumDiskLow() {
         return hosted.stream()
-                .anyMatch(each -> each.group().diskQuorum == DiskQuorum.MAJORITY_IS_LOW);
+                .anyMatch(each -> each.group().proposals.diskQuorum() == DiskQuorum.MAJORITY_IS_LOW);
     }
 
     /// Returns the error message of the first group that is blocked on data of a later release, or

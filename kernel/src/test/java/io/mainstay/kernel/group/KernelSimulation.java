@@ -212,7 +212,7 @@ public final class KernelSimulation {
         int node = 1 + random.nextInt(nodes);
         boolean fewer = random.nextInt(3) == 0;
         for (SimNode member : members) {
-            if (!member.up || member.group(group).leaderTerm < 0) {
+            if (!member.up || member.group(group).leaderTerm() < 0) {
                 continue;
             }
             member.groups.runOnDriver(

@@ -48,7 +48,7 @@ final class NodeLossScenario {
         for (int each = 1; each <= simulation.nodes; each++) {
             SimNode member = simulation.node(each);
             for (int group = 0; member.up && group < simulation.groupCount; group++) {
-                if (member.group(group).leaderTerm >= 0) {
+                if (member.group(group).leaderTerm() >= 0) {
                     changeVoters(member, group);
                 }
             }

@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.kernel.group.engine.Fence;
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.engine.EngineAccess;
 import io.mainstay.kernel.group.engine.EngineTimeouts;
@@ -261,13 +262,13 @@ public final class SimNode {
         }
         for (GroupEngine engine : ended.engines()) {
             LocalGroup group = engine.group();
-            long end = group.log.endOffset().offset();
-            for (BatchRef last = group.log.batchContaining(end - 1);
+            long end = group.log().endOffset().offset();
+            for (BatchRef last = group.log().batchContaining(end - 1);
                     last != null && last.recordEnd > journal.synced();
-                    last = group.log.batchContaining(end - 1)) {
+                    last = group.log().batchContaining(end - 1)) {
                 end = last.baseOffset;
             }
-            simulation.checker.onUnsyncedLost(group.id, end);
+            simulation.checker.onUnsyncedLost(group.id(), end);
         }
     }
 
@@ -366,16 +367,16 @@ public final class SimNode {
     private void check() {
         for (GroupEngine engine : groups.engines()) {
             LocalGroup group = engine.group();
-            LocalGroup.Fence fence = group.fence();
+            Fence fence = group.fence();
             if (fence != null) {
                 requireInjectedFault(group, fence.cause());
                 continue;
             }
-            simulation.checker.counts.rebuilds += group.rebuilds - rebuildsSeen[group.id];
-            rebuildsSeen[group.id] = group.rebuilds;
+            simulation.checker.counts.rebuilds += group.rebuilds() - rebuildsSeen[group.id()];
+            rebuildsSeen[group.id()] = group.rebuilds();
             var quorum = EngineAccess.quorum(engine.client());
             if (quorum.isLeader()) {
-                simulation.checker.onLeader(id, group.id, quorum.epoch());
+                simulation.checker.onLeader(id, group.id(), quorum.epoch());
             }
         }
     }
@@ -387,7 +388,7 @@ public final class SimNode {
         }
         if (!(cause instanceof InjectedFault)) {
             throw new SimulationFailure(
-                    "group %d of node %d is fenced: %s".formatted(group.id, id, cause), cause);
+                    "group %d of node %d is fenced: %s".formatted(group.id(), id, cause), cause);
         }
     }
 

@@ -1,5 +1,10 @@
 package io.mainstay.kernel.group.engine;
 
+import io.mainstay.kernel.group.snapshot.SnapshotSource;
+import io.mainstay.kernel.group.snapshot.SnapshotListener;
+import io.mainstay.kernel.group.payload.RelocationStep;
+import io.mainstay.kernel.group.payload.RelocationSource;
+import io.mainstay.kernel.group.proposal.OutcomeListener;
 import io.mainstay.kernel.group.replica.StateMachineSet;
 import io.mainstay.kernel.group.NewerFormatException;
 import io.mainstay.kernel.group.ProposalOutcome;
@@ -38,7 +43,7 @@ import java.util.Map;
 /// Leader, follower and restart run the same code on the same bytes, so no visible state is ahead
 /// of the disk. The exception is [Durability#LEADER_MEMORY] on a sole voter: such an entry is
 /// applied unsynced unless an earlier entry waits for a sync.
-public final class GroupApplier {
+public final class GroupApplier implements RelocationSource, SnapshotSource {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupApplier.class);
 
@@ -101,7 +106,7 @@ public final class GroupApplier {
                         snapshotListener,
                         threads,
                         wake);
-        machines.limitFormatLevel(() -> group.maxFormatLevel.getAsInt());
+        machines.limitFormatLevel(group::maxFormatLevel);
     }
 
     LocalGroup group() {
@@ -286,7 +291,7 @@ public final class GroupApplier {
             group.applied = nextOffset - 1;
             effects.forEach(effect -> group.runCallback("effect", effect));
             pendingReplies.forEach(reply -> reply.complete(group, reply.outcome));
-            group.forwarder.onPublished(lastEpoch);
+            group.proposals.forwarder().onPublished(lastEpoch);
         }
         if (newerFormat != null) {
             throw newerFormat;
@@ -331,7 +336,7 @@ public final class GroupApplier {
         return batch == null
                         || batch.lastOffset >= log.committedEnd()
                         || batch.recordEnd > group.rules.visiblePosition(group.journal)
-                                && !group.pending.isMemoryOnly(batch)
+                                && !group.proposals.pending().isMemoryOnly(batch)
                 ? null
                 : batch;
     }
@@ -359,7 +364,7 @@ public final class GroupApplier {
                 if (ref.epoch == group.leaderTerm) {
                     effects.addAll(entryEffects);
                 }
-                Pending pending = group.pending.remove(record.offset());
+                Pending pending = group.proposals.pending().remove(record.offset());
                 if (pending != null) {
                     pendingReplies.add(
                             new PendingReply(
@@ -367,8 +372,8 @@ public final class GroupApplier {
                                     null,
                                     outcome(pending, ref, record.offset(), replies)));
                 }
-                LocalGroup.OutcomeListener waiting =
-                        submittedHere ? group.forwarder.onApplied(number) : null;
+                OutcomeListener waiting =
+                        submittedHere ? group.proposals.forwarder().onApplied(number) : null;
                 if (waiting != null) {
                     pendingReplies.add(
                             new PendingReply(
@@ -425,20 +430,17 @@ public final class GroupApplier {
         snapshotScheduler.close();
     }
 
-    /// Returns the oldest journal position that this group's payloads need, or `fallback` if there
-    /// is none or the group is fenced.
+    @Override
     public long oldestPayloadPosition(long fallback) {
         return stopped || group.isFenced() ? fallback : payloads.oldestPosition(fallback);
     }
 
-    /// See [StateMachine#livePayloadBytes()].
+    @Override
     public long livePayloadBytes() {
         return stopped || group.isFenced() ? 0 : machines.livePayloadBytes();
     }
 
-    /// Finds the live payloads in the oldest records. Releases the records if there are none.
-    ///
-    /// @param max max total bytes of the records; the first record is always included
+    @Override
     public RelocationStep planRelocation(long max) {
         try {
             List<PayloadRecord> records = payloads.oldestRecords(nextOffset - 1, max);
@@ -465,32 +467,13 @@ public final class GroupApplier {
         return LivePayloads.of(from, to, machines, group.largeCommands());
     }
 
-    /// The result of examining the oldest records that hold payloads.
-    public sealed interface RelocationStep {
-        RelocationStep NOT_NOW = new NotNow();
-        RelocationStep RELEASED = new Released();
 
-        /// Nothing can be done yet.
-        record NotNow() implements RelocationStep {}
-
-        /// The records had no live payloads and were released.
-        record Released() implements RelocationStep {}
-
-        record Copy(PayloadRelocation relocation) implements RelocationStep {}
-    }
-
-    /// Returns the total entry bytes of a locally durable snapshot, or -1 if it does not exist. Any
-    /// thread.
+    @Override
     public long entryBytesOf(OffsetAndEpoch snapshot) throws IOException {
         return snapshots.has(snapshot) ? snapshots.entryBytes(snapshot) : -1;
     }
 
-    /// Selects the payloads in an address range that the applied state needs. Examines at most
-    /// `span` bytes, which bounds the work and the memory. The range before the oldest live payload
-    /// is skipped in one step.
-    ///
-    /// @return null if applied entries are not synced yet: a power failure could undo the command
-    ///     that released a payload
+    @Override
     public @Nullable PayloadTransferRange selectForTransfer(long from, long to, long span) {
         if (log.positionAfter(nextOffset - 1) > group.journal.synced()) {
             return null;
@@ -506,17 +489,17 @@ public final class GroupApplier {
         return new PayloadTransferRange(range, end, nextOffset - 1, releaseOffset, payloads);
     }
 
-    /// See [SnapshotScheduler#pinFiles(OffsetAndEpoch)].
+    @Override
     public @Nullable Map<String, Long> pinFiles(OffsetAndEpoch snapshot) throws IOException {
         return snapshotScheduler.pinFiles(snapshot);
     }
 
-    /// Renews the pin, because another node is still copying the files. Any thread.
+    @Override
     public void pinFiles() {
         snapshotScheduler.pinFiles();
     }
 
-    /// Opens one of the snapshot's files by name.
+    @Override
     public Disk.File openFile(String name) throws IOException {
         return snapshots.openFile(name, machines.filesDirectories());
     }
@@ -551,20 +534,16 @@ public final class GroupApplier {
     /// set.
     private record PendingReply(
             @Nullable Pending pending,
-            LocalGroup.@Nullable OutcomeListener submission,
+            @Nullable OutcomeListener submission,
             ProposalOutcome outcome) {
 
         void complete(LocalGroup group, ProposalOutcome result) {
             if (pending != null) {
-                group.pending.complete(pending, result);
+                group.proposals.pending().complete(pending, result);
             } else if (submission != null) {
                 submission.onOutcome(result);
             }
         }
     }
 
-    /// Passes a durable snapshot state to the driver, which registers it with the engine.
-    public interface SnapshotListener {
-        void onSnapshotWritten(OffsetAndEpoch id, long timeMs);
-    }
 }

@@ -107,7 +107,7 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         this.store = store;
         this.snapshots = snapshots;
         this.applySignal = applySignal;
-        this.earlyAcks = new EarlyAckQueue(group);
+        this.earlyAcks = new EarlyAckQueue(group, group.proposals.pending());
         this.largeCommandWriter = new LargeCommandWriter(group.largeCommands().chunkBytes());
         this.nextPollAt = group.clock.nanoTime();
         this.nextStatusAt = nextPollAt;
@@ -122,7 +122,7 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         if (group.isFenced()) {
             // Proposals that were appended while another thread fenced the group still need an
             // outcome.
-            group.failProposals("raft group " + group.name + " is fenced");
+            group.proposals.failAll("raft group " + group.name + " is fenced");
             peers.forwardedProposals().expireUploads();
             peers.reads()
                     .failAll(
@@ -130,7 +130,7 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
                                     Reason.UNAVAILABLE, "raft group " + group.name + " is fenced"));
             // Forwarded proposals may succeed at another leader, and complete when the group is
             // rebuilt.
-            return group.forwarder.tick();
+            return group.proposals.forwarder().tick();
         }
         try {
             for (Runnable task = group.driverTasks.poll();
@@ -140,7 +140,7 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
             }
             long before = group.journal.end();
             long memoryBefore = memoryOnlyEnd;
-            long forwarderWait = group.forwarder.tick();
+            long forwarderWait = group.proposals.forwarder().tick();
             peers.forwardedProposals().expireUploads();
             resignIfOutdated();
             long peersWait = peers.channel().tick();
@@ -193,9 +193,9 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
             return;
         }
         earlyAcks.acknowledge();
-        if (memoryOnlyEnd > group.memoryOnlyEnd
+        if (memoryOnlyEnd > group.proposals.pending().memoryOnlyEnd()
                 && group.log.endOffset().offset() >= memoryOnlyEnd) {
-            group.memoryOnlyEnd = memoryOnlyEnd;
+            group.proposals.pending().setMemoryOnlyEnd(memoryOnlyEnd);
             applySignal.markPending();
         }
     }
@@ -286,14 +286,14 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
             if (proposal.payload() != null && proposal != first) {
                 // Another thread took the head of the queue to reject it. This proposal has no
                 // chunks in the log yet.
-                group.complete(
+                group.proposals.complete(
                         proposal,
                         new ProposalOutcome.Rejected(
                                 Reason.UNAVAILABLE, "the raft group is stopping"));
                 continue;
             }
             if (!proposal.isAllowedInTerm(term)) {
-                group.complete(
+                group.proposals.complete(
                         proposal,
                         new ProposalOutcome.Rejected(
                                 Reason.NOT_LEADER, "the leader's term has changed"));
@@ -319,11 +319,11 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         try {
             memoryPool.sizeNextBatch(1, entry.remaining());
             largeCommandWriter.onAppended(client.prepareAppend(term, List.of(entry)));
-            group.forwarder.onChunkAppended(term);
+            group.proposals.forwarder().onChunkAppended(term);
         } catch (NotLeaderException e) {
             largeCommandWriter.reset();
             if (group.proposals.remove(proposal)) {
-                group.complete(
+                group.proposals.complete(
                         proposal,
                         new ProposalOutcome.Rejected(Reason.NOT_LEADER, "leadership was lost"));
             }
@@ -346,12 +346,12 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         } catch (NotLeaderException e) {
             String message = ProposalAdmission.notLeaderMessage(group);
             for (Proposal proposal : accepted) {
-                group.complete(proposal, new ProposalOutcome.Rejected(Reason.NOT_LEADER, message));
+                group.proposals.complete(proposal, new ProposalOutcome.Rejected(Reason.NOT_LEADER, message));
             }
             return;
         } catch (RuntimeException e) {
             for (Proposal proposal : accepted) {
-                group.complete(
+                group.proposals.complete(
                         proposal, new ProposalOutcome.Unknown("the raft engine failed: " + e));
             }
             throw e;
@@ -360,7 +360,7 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         }
         long offset = last - accepted.size() + 1;
         for (Proposal proposal : accepted) {
-            group.pending.add(offset, proposal, term);
+            group.proposals.pending().add(offset, proposal, term);
             earlyAcks.add(proposal.durability(), offset, term);
             offset++;
         }
@@ -548,8 +548,8 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         if (previousTerm >= 0 && !(isLeader && change.epoch() == previousTerm)) {
             // This also applies if this replica immediately wins a later term.
             group.leaderTerm = -1;
-            group.pending.failAll("leadership of raft group " + group.name + " was lost");
-            group.whenApplied(-1, () -> group.notifyLeadershipLost(previousTerm), reason -> {});
+            group.proposals.pending().failAll("leadership of raft group " + group.name + " was lost");
+            group.whenApplied(-1, () -> group.leadership.notifyLost(previousTerm), reason -> {});
         }
         if (isLeader && change.epoch() != previousTerm) {
             group.leaderTerm = change.epoch();
@@ -559,7 +559,7 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
             // A new leader commits its whole log; its high watermark may still lag behind here.
             group.whenApplied(
                     group.log.endOffset().offset() - 1,
-                    () -> group.notifyLeadershipGained(gainedTerm),
+                    () -> group.leadership.notifyGained(gainedTerm),
                     reason -> {});
         }
     }

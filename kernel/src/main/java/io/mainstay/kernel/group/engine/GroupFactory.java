@@ -1,11 +1,21 @@
 package io.mainstay.kernel.group.engine;
+import io.mainstay.kernel.group.snapshot.SnapshotServer;
+import io.mainstay.kernel.group.snapshot.SnapshotListener;
+import java.util.Map;
+import java.nio.ByteBuffer;
+import org.apache.kafka.raft.KafkaRaftClient;
+import org.apache.kafka.common.metrics.Metrics;
+import io.mainstay.kernel.group.transport.HoldRules;
+import io.mainstay.kernel.group.snapshot.SnapshotFetcher;
+import io.mainstay.kernel.group.proposal.ForwardedProposalHandler;
+import io.mainstay.kernel.group.log.BatchMemoryPool;
+import io.mainstay.kernel.group.log.JournalRaftLog;
 
 import io.mainstay.kernel.group.replica.StateMachineSet;
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.GroupCommit;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.RaftGroupsConfig;
-import io.mainstay.kernel.group.engine.GroupApplier.SnapshotListener;
 import io.mainstay.kernel.group.payload.PayloadCache;
 import io.mainstay.kernel.group.payload.PayloadRepair;
 import io.mainstay.kernel.group.transport.RaftOutbox;
@@ -86,19 +96,105 @@ public record GroupFactory(
                 .setRepair(
                         new PayloadRepair(
                                 storage.id(),
-                                wiring.link(),
+                                wiring.link(), SnapshotServer::repairRequest,
                                 () ->
                                         group.status().voters().stream()
                                                 .filter(node -> node != identity.nodeId())
                                                 .toList()));
-        return storage.newEngine(
-                group,
-                identity,
-                initialVoters,
-                platform,
-                outbox,
-                wiring,
-                applySignal,
-                snapshotFetchInFlight);
+        return assembleEngine(group, storage);
     }
+
+    private GroupEngine assembleEngine(LocalGroup group, GroupStorage storage) {
+        EngineMessageQueue queue = new EngineMessageQueue();
+        FetchExpirationService expirations = new FetchExpirationService(platform.clock());
+        long incarnation = platform.random().nextLong();
+        HoldRules rules = wiring.rules();
+        SnapshotFetcher snapshotFetcher =
+                new SnapshotFetcher(
+                        group,
+                        storage.payloads(),
+                        storage.snapshots(),
+                        wiring.link().bulk(),
+                        platform.threads(),
+                        snapshotFetchInFlight);
+        EngineClock time =
+                new EngineClock(
+                        platform.clock(), wiring.timeouts().fetchMs(), () -> wiring.timeoutFactor);
+        BatchMemoryPool memoryPool = new BatchMemoryPool();
+        PeerChannel channel =
+                new PeerChannel(
+                        group,
+                        storage.store(),
+                        outbox,
+                        rules,
+                        initialVoters,
+                        incarnation,
+                        snapshotFetcher,
+                        time);
+        KafkaRaftClient<ByteBuffer> client =
+                EngineAccess.newClient(
+                        identity.nodeId(),
+                        identity.directoryId(),
+                        channel,
+                        queue,
+                        storage.log(),
+                        memoryPool,
+                        time,
+                        expirations,
+                        wiring.timeouts(),
+                        identity.clusterId(),
+                        initialVoters.endpointsOf(identity.nodeId()),
+                        initialVoters.bootstrapAddresses(),
+                        "group " + storage.id(),
+                        platform.random());
+        channel.attach(client);
+        queue.setDropFilter(message -> EngineAccess.isFromFormerVoter(message, client));
+        storage.log().setControlRecordListener(
+                new JournalRaftLog.ControlRecordListener() {
+                    @Override
+                    public void onTruncated(long end) {
+                        EngineAccess.rewindControlRecords(client, end);
+                        if (end < 0) {
+                            group.proposals.forwarder().onSnapshotInstalled();
+                        }
+                    }
+
+                    @Override
+                    public void onDataAppended(long from, long to) {
+                        EngineAccess.skipControlRecords(client, from, to);
+                    }
+                });
+        client.initialize(Map.of(), storage.store(), new Metrics(), ignored -> {});
+        ReadIndex reads =
+                new ReadIndex(
+                        group,
+                        client,
+                        () -> EngineAccess.voters(client),
+                        outbox,
+                        rules,
+                        incarnation);
+        GroupEngine engine =
+                new GroupEngine(
+                        group,
+                        queue,
+                        client,
+                        memoryPool,
+                        time,
+                        new RaftFrameDispatcher(
+                                channel,
+                                reads,
+                                group.proposals.forwarder(),
+                                new ForwardedProposalHandler(group, group.proposals, outbox),
+                                new QuorumMembership(
+                                        group, client, channel, identity.clusterId(), time),
+                                expirations),
+                        storage.store(),
+                        storage.snapshots(),
+                        applySignal);
+        group.reads = reads;
+        group.soleVoter = reads.isOnlyVoter();
+        client.register(engine);
+        return engine;
+    }
+
 }

@@ -1,9 +1,8 @@
 package io.mainstay.kernel.group.engine;
 
+import io.mainstay.kernel.group.snapshot.SnapshotListener;
 import io.mainstay.kernel.group.replica.StateMachineSet;
 import io.mainstay.common.Check;
-import io.mainstay.kernel.group.engine.GroupApplier.SnapshotListener;
-import io.mainstay.kernel.group.engine.LocalGroup.Fence;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.Journal.CorruptJournalException;
 import io.mainstay.kernel.journal.RecordType;

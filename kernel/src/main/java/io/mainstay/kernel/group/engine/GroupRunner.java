@@ -1,12 +1,15 @@
 package io.mainstay.kernel.group.engine;
 
+import io.mainstay.kernel.group.snapshot.SnapshotSource;
+import io.mainstay.kernel.group.snapshot.SnapshotServer;
+import io.mainstay.kernel.group.replica.GroupExecutor;
 import io.mainstay.kernel.group.GroupKind;
 
 import java.util.concurrent.TimeUnit;
 
 /// The scheduler's handle for a raft group with a replica on this node. Holds the shared
 /// [LocalGroup] and the current engine and applier, which a rebuild replaces.
-public final class GroupRunner {
+public final class GroupRunner implements SnapshotServer.Replica {
 
     private static final long MAX_WAIT_NANOS = TimeUnit.HOURS.toNanos(1);
 
@@ -58,6 +61,16 @@ public final class GroupRunner {
     }
 
     public GroupApplier applier() {
+        return applier;
+    }
+
+    @Override
+    public GroupExecutor executor() {
+        return group;
+    }
+
+    @Override
+    public SnapshotSource snapshotSource() {
         return applier;
     }
 

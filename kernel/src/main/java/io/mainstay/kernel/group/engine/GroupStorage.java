@@ -3,32 +3,22 @@ package io.mainstay.kernel.group.engine;
 import io.mainstay.kernel.group.log.JournalStateStore;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.log.EntrySerde;
-import io.mainstay.kernel.group.log.BatchMemoryPool;
 import io.mainstay.kernel.group.log.BatchLayoutCheck;
-import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.payload.JournalPayloadStore;
 import io.mainstay.kernel.group.payload.PayloadCache;
-import io.mainstay.kernel.group.proposal.ForwardedProposalHandler;
-import io.mainstay.kernel.group.snapshot.SnapshotFetcher;
 import io.mainstay.kernel.group.snapshot.SnapshotStore;
-import io.mainstay.kernel.group.transport.HoldRules;
-import io.mainstay.kernel.group.transport.RaftOutbox;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.RecordType;
 import io.mainstay.platform.Platform;
 
-import org.apache.kafka.common.metrics.Metrics;
-import org.apache.kafka.raft.KafkaRaftClient;
 import org.apache.kafka.server.common.KRaftVersion;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.snapshot.RecordsSnapshotWriter;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /// The persistent parts of a raft group: snapshots, log, payloads and election state. They are
 /// opened before the engine starts.
@@ -163,104 +153,4 @@ public record GroupStorage(
         }
     }
 
-    public GroupEngine newEngine(
-            LocalGroup group,
-            NodeIdentity identity,
-            InitialVoters initialVoters,
-            Platform platform,
-            RaftOutbox outbox,
-            GroupWiring wiring,
-            WorkSignal applySignal,
-            AtomicBoolean snapshotFetchInFlight) {
-        EngineMessageQueue queue = new EngineMessageQueue();
-        FetchExpirationService expirations = new FetchExpirationService(platform.clock());
-        long incarnation = platform.random().nextLong();
-        HoldRules rules = wiring.rules();
-        SnapshotFetcher snapshotFetcher =
-                new SnapshotFetcher(
-                        group,
-                        payloads,
-                        snapshots,
-                        wiring.link().bulk(),
-                        platform.threads(),
-                        snapshotFetchInFlight);
-        EngineClock time =
-                new EngineClock(
-                        platform.clock(), wiring.timeouts().fetchMs(), () -> wiring.timeoutFactor);
-        BatchMemoryPool memoryPool = new BatchMemoryPool();
-        PeerChannel channel =
-                new PeerChannel(
-                        group,
-                        store,
-                        outbox,
-                        rules,
-                        initialVoters,
-                        incarnation,
-                        snapshotFetcher,
-                        time);
-        KafkaRaftClient<ByteBuffer> client =
-                EngineAccess.newClient(
-                        identity.nodeId(),
-                        identity.directoryId(),
-                        channel,
-                        queue,
-                        log,
-                        memoryPool,
-                        time,
-                        expirations,
-                        wiring.timeouts(),
-                        identity.clusterId(),
-                        initialVoters.endpointsOf(identity.nodeId()),
-                        initialVoters.bootstrapAddresses(),
-                        "group " + id,
-                        platform.random());
-        channel.attach(client);
-        queue.setDropFilter(message -> EngineAccess.isFromFormerVoter(message, client));
-        log.setControlRecordListener(
-                new JournalRaftLog.ControlRecordListener() {
-                    @Override
-                    public void onTruncated(long end) {
-                        EngineAccess.rewindControlRecords(client, end);
-                        if (end < 0) {
-                            group.forwarder.onSnapshotInstalled();
-                        }
-                    }
-
-                    @Override
-                    public void onDataAppended(long from, long to) {
-                        EngineAccess.skipControlRecords(client, from, to);
-                    }
-                });
-        client.initialize(Map.of(), store, new Metrics(), ignored -> {});
-        ReadIndex reads =
-                new ReadIndex(
-                        group,
-                        client,
-                        () -> EngineAccess.voters(client),
-                        outbox,
-                        rules,
-                        incarnation);
-        GroupEngine engine =
-                new GroupEngine(
-                        group,
-                        queue,
-                        client,
-                        memoryPool,
-                        time,
-                        new RaftFrameDispatcher(
-                                channel,
-                                reads,
-                                group.forwarder,
-                                new ForwardedProposalHandler(group, outbox),
-                                new QuorumMembership(
-                                        group, client, channel, identity.clusterId(), time),
-                                expirations),
-                        store,
-                        snapshots,
-                        applySignal);
-        group.reads = reads;
-        group.soleVoter = reads.isOnlyVoter();
-        client.register(engine);
-        return engine;
-    }
 }

@@ -1,7 +1,10 @@
 package io.mainstay.kernel.group.engine;
 
+import io.mainstay.kernel.group.snapshot.SnapshotOwner;
+import io.mainstay.kernel.group.proposal.ProposalTarget;
+import io.mainstay.kernel.group.proposal.ProposalQueue;
+import io.mainstay.kernel.group.payload.PayloadOwner;
 import io.mainstay.common.Check;
-import io.mainstay.kernel.group.DiskQuorum;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.FollowerAcks;
 import io.mainstay.kernel.group.FormatLevel;
@@ -20,9 +23,6 @@ import io.mainstay.kernel.group.ReplicaProgress;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.payload.ChunkJoiningPayloadStore;
 import io.mainstay.kernel.group.payload.JournalPayloadStore;
-import io.mainstay.kernel.group.proposal.PendingProposals;
-import io.mainstay.kernel.group.proposal.ProposalAdmission;
-import io.mainstay.kernel.group.proposal.ProposalForwarder;
 import io.mainstay.kernel.group.transport.HoldRules;
 import io.mainstay.kernel.group.transport.RaftOutbox;
 import io.mainstay.kernel.journal.Journal;
@@ -37,16 +37,15 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
 /// The local replica of a raft group. Implements [RaftGroup] for domains, and holds the state that
-/// the group's [GroupEngine] (driver thread) and [GroupApplier] (apply thread) share.
-public final class LocalGroup implements RaftGroup {
+/// the group's [GroupEngine] (driver thread) and [GroupApplier] (apply thread) share. The
+/// proposal, payload and snapshot packages see it only through their own interfaces.
+public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner, SnapshotOwner {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalGroup.class);
 
@@ -57,16 +56,12 @@ public final class LocalGroup implements RaftGroup {
     public final Journal journal;
     public final Clock clock;
     final GroupClock time;
-    final Queue<Proposal> proposals = new ConcurrentLinkedQueue<>();
     final Queue<ReadIndex.Read> readRequests = new ConcurrentLinkedQueue<>();
     final Queue<Runnable> driverTasks = new ConcurrentLinkedQueue<>();
-    public final ProposalForwarder forwarder;
-    public final PendingProposals pending = new PendingProposals(this);
-    final List<LeadershipListener> listeners = new CopyOnWriteArrayList<>();
-    public final AtomicLong pendingBytes = new AtomicLong();
+    public final ProposalQueue proposals;
+    final LeadershipNotifier leadership = new LeadershipNotifier(this);
     final long snapshotLogBytes;
     private final RaftOutbox outbox;
-    private final ProposalAdmission admission;
     public final HoldRules rules;
     private final GroupCommit commit;
     private final WorkSignal driverSignal;
@@ -92,14 +87,10 @@ public final class LocalGroup implements RaftGroup {
     /// Whether an event occurred since the group's last driver iteration, see [GroupRunner#isIdle].
     volatile boolean active = true;
 
-    /// The term whose leadership was reported to the listeners, or -1. All earlier terms are
-    /// applied. Written by the apply thread.
-    volatile int notifiedTerm = -1;
 
     /// Whether this replica is the only voter. Written by the driver, with some delay.
     public volatile boolean soleVoter = true;
 
-    public volatile DiskQuorum diskQuorum = DiskQuorum.OWN_DISK_DECIDES;
 
     public volatile int term;
     public volatile int leader = -1;
@@ -117,9 +108,6 @@ public final class LocalGroup implements RaftGroup {
     volatile long applied = -1;
     public volatile long snapshotOffset;
 
-    /// The offset after the last [Durability#LEADER_MEMORY] entry in the page cache, which a sole
-    /// voter may apply before the sync. Written by the driver.
-    public volatile long memoryOnlyEnd;
 
     /// The last offset that the views include. After a rebuild the state machines lag behind it for
     /// a while.
@@ -163,7 +151,6 @@ public final class LocalGroup implements RaftGroup {
         this.name = info.name();
         this.nodeId = nodeId;
         this.snapshotLogBytes = config.snapshotLogBytes();
-        this.admission = new ProposalAdmission(this, config.maxPendingBytes());
         this.journal = journal;
         this.log = log;
         this.payloads = payloads;
@@ -176,7 +163,7 @@ public final class LocalGroup implements RaftGroup {
         this.payloadStore = new ChunkJoiningPayloadStore(() -> this.payloads, largeCommands);
         this.driverSignal = driverSignal;
         this.applySignal = applySignal;
-        this.forwarder = new ProposalForwarder(this, outbox, config.maxPendingBytes(), incarnation);
+        this.proposals = new ProposalQueue(this, outbox, config.maxPendingBytes(), incarnation);
     }
 
     @Override
@@ -184,6 +171,7 @@ public final class LocalGroup implements RaftGroup {
         whenApplied(-1, task, reason -> dropped.run());
     }
 
+    @Override
     public String displayName(int node) {
         return outbox.displayName(node);
     }
@@ -200,7 +188,7 @@ public final class LocalGroup implements RaftGroup {
 
     @Override
     public boolean acceptsLargeCommands() {
-        return maxFormatLevel.getAsInt() >= LargeCommands.LEVEL;
+        return maxFormatLevel() >= LargeCommands.LEVEL;
     }
 
     @Override
@@ -214,23 +202,80 @@ public final class LocalGroup implements RaftGroup {
     }
 
     @Override
+    public int id() {
+        return id;
+    }
+
+    @Override
+    public int nodeId() {
+        return nodeId;
+    }
+
+    @Override
+    public Clock clock() {
+        return clock;
+    }
+
+    @Override
+    public Journal journal() {
+        return journal;
+    }
+
+    @Override
+    public HoldRules rules() {
+        return rules;
+    }
+
+    @Override
+    public JournalRaftLog log() {
+        return log;
+    }
+
+    @Override
+    public JournalPayloadStore currentPayloads() {
+        return payloads;
+    }
+
+    @Override
+    public int term() {
+        return term;
+    }
+
+    @Override
+    public int leader() {
+        return leader;
+    }
+
+    @Override
+    public int leaderTerm() {
+        return leaderTerm;
+    }
+
+    @Override
+    public int maxFormatLevel() {
+        return maxFormatLevel.getAsInt();
+    }
+
+    @Override
+    public long snapshotOffset() {
+        return snapshotOffset;
+    }
+
+    @Override
+    public boolean isStopping() {
+        return stopping;
+    }
+
+    @Override
     public void propose(Proposal proposal) {
-        propose(proposal, false);
+        proposals.propose(proposal, false);
     }
 
     @Override
     public void proposeFreeing(Proposal proposal) {
-        propose(proposal, true);
+        proposals.propose(proposal, true);
     }
 
-    private void propose(Proposal proposal, boolean freeing) {
-        ProposalOutcome.Rejected rejected = checkAdmission(proposal, freeing);
-        if (rejected != null) {
-            proposal.completion().onComplete(rejected);
-            return;
-        }
-        enqueue(proposal);
-    }
 
     @Override
     public void submit(Proposal proposal, boolean freeing) {
@@ -239,19 +284,10 @@ public final class LocalGroup implements RaftGroup {
                 "a proposal with durability %s cannot be submitted",
                 proposal.durability());
         if (soleVoter) {
-            propose(proposal, freeing);
+            proposals.propose(proposal, freeing);
             return;
         }
-        ProposalOutcome.Rejected rejected = admission.checkAvailable(proposal);
-        if (rejected != null) {
-            proposal.completion().onComplete(rejected);
-            return;
-        }
-        forwarder.add(proposal, freeing);
-        if (closed) {
-            forwarder.failAll("the node is stopping", true);
-        }
-        wakeDriver();
+        proposals.submit(proposal, freeing);
     }
 
     @Override
@@ -264,26 +300,12 @@ public final class LocalGroup implements RaftGroup {
         return commit;
     }
 
-    /// Queues a proposal that passed [#checkAdmission].
-    public void enqueue(Proposal proposal) {
-        pendingBytes.addAndGet(proposal.bytes());
-        proposals.add(proposal);
-        if (closed) {
-            // The node stopped after the admission check, so no other thread will drain the queue.
-            rejectQueuedProposals("the node is stopping");
-        }
-        wakeDriver();
-    }
 
-    /// See [ProposalAdmission#checkAppend].
-    public ProposalOutcome.@Nullable Rejected checkAdmission(Proposal proposal, boolean freeing) {
-        return admission.checkAppend(proposal, freeing);
-    }
 
     @Override
     public void awaitReadable(Runnable ready, Consumer<ProposalOutcome> failed) {
         if (isFenced() || stopping) {
-            failed.accept(admission.unavailable());
+            failed.accept(proposals.unavailable());
             return;
         }
         long deadline = clock.nanoTime() + ReadIndex.TIMEOUT_NANOS;
@@ -315,14 +337,13 @@ public final class LocalGroup implements RaftGroup {
         return activeLeaderTerm() >= 0;
     }
 
-    /// Returns the term in which this replica accepts proposals, or -1.
+    @Override
     public int activeLeaderTerm() {
         int ledTerm = leaderTerm;
-        return notifiedTerm == ledTerm ? ledTerm : -1;
+        return leadership.notifiedTerm() == ledTerm ? ledTerm : -1;
     }
 
-    /// Runs `task` on the apply thread once `offset` is applied, or `failed` if that will not
-    /// happen in this process.
+    @Override
     public void whenApplied(long offset, Runnable task, Consumer<String> failed) {
         applyTasks.add(offset, task, failed);
         if (closed) {
@@ -346,7 +367,7 @@ public final class LocalGroup implements RaftGroup {
     /// Reports the loss of leadership and fails the waiting tasks of a fenced group. Apply thread
     /// only.
     void onApplierStopped() {
-        notifyLeadershipLost(notifiedTerm);
+        leadership.notifyLost(leadership.notifiedTerm());
         failApplyTasks("raft group " + name + " is fenced");
         wakeDriver();
     }
@@ -355,32 +376,9 @@ public final class LocalGroup implements RaftGroup {
         applyTasks.failAll(reason);
     }
 
-    /// Apply thread only.
-    void notifyLeadershipGained(int gainedTerm) {
-        if (gainedTerm == leaderTerm) {
-            notifiedTerm = gainedTerm;
-            listeners.forEach(
-                    listener ->
-                            runCallback(
-                                    "leadership listener",
-                                    () -> listener.onLeadershipGained(gainedTerm)));
-        }
-    }
 
-    /// Apply thread only.
-    void notifyLeadershipLost(int ledTerm) {
-        if (ledTerm >= 0 && ledTerm == notifiedTerm) {
-            notifiedTerm = -1;
-            listeners.forEach(
-                    listener ->
-                            runCallback(
-                                    "leadership listener",
-                                    () -> listener.onLeadershipLost(ledTerm)));
-        }
-    }
 
-    /// Runs a domain's callback and logs its exception, which must affect neither the group nor
-    /// later callbacks.
+    @Override
     public void runCallback(String description, Runnable callback) {
         try {
             callback.run();
@@ -438,23 +436,14 @@ public final class LocalGroup implements RaftGroup {
                 current.endOffset().offset(),
                 snapshotOffset,
                 current.startOffset(),
-                pendingBytes.get(),
+                proposals.pendingBytes(),
                 rebuilds,
                 current.appendedBytes());
     }
 
     @Override
     public void addListener(LeadershipListener listener) {
-        whenApplied(
-                -1,
-                () -> {
-                    listeners.add(listener);
-                    // Use notifiedTerm: leaderTerm is set before earlier terms are applied.
-                    if (notifiedTerm >= 0) {
-                        listener.onLeadershipGained(notifiedTerm);
-                    }
-                },
-                reason -> listeners.add(listener));
+        leadership.addListener(listener);
     }
 
     /// Takes the group out of service; other groups keep running. Pending requests are failed here
@@ -466,6 +455,7 @@ public final class LocalGroup implements RaftGroup {
         fence(new Fence(description, cause, failedOffset, false));
     }
 
+    @Override
     public void fence(String description, Throwable cause) {
         fence(new Fence(description, cause, -1, false));
     }
@@ -478,33 +468,34 @@ public final class LocalGroup implements RaftGroup {
     private void fence(Fence requested) {
         synchronized (this) {
             Fence before = fence;
-            if (before != null && (before.permanent || !requested.permanent)) {
+            if (before != null && (before.permanent() || !requested.permanent())) {
                 return;
             }
             fence = requested;
             leaderTerm = -1;
         }
-        if (requested.permanent || journal.hasFailed()) {
+        if (requested.permanent() || journal.hasFailed()) {
             LOG.error(
                     "Raft group {} is fenced until the node is restarted, after a failure in {}: {}",
                     name,
-                    requested.activity,
-                    requested.cause.toString());
+                    requested.activity(),
+                    requested.cause().toString());
         } else {
             LOG.error(
                     "Raft group {} is fenced after a failure in {}; the other groups keep running",
                     name,
-                    requested.activity,
-                    requested.cause);
+                    requested.activity(),
+                    requested.cause());
         }
-        failProposals("raft group " + name + " was fenced: " + requested.cause);
-        if (requested.permanent) {
-            forwarder.failAll("raft group " + name + " is fenced", true);
+        proposals.failAll("raft group " + name + " was fenced: " + requested.cause());
+        if (requested.permanent()) {
+            proposals.forwarder().failAll("raft group " + name + " is fenced", true);
         }
         applySignal.wake();
         wakeDriver();
     }
 
+    @Override
     public boolean isFenced() {
         return fence != null;
     }
@@ -512,7 +503,7 @@ public final class LocalGroup implements RaftGroup {
     @Override
     public boolean isPermanentlyFenced() {
         Fence current = fence;
-        return newerFormat != null || current != null && (current.permanent || rebuildAborted);
+        return newerFormat != null || current != null && (current.permanent() || rebuildAborted);
     }
 
     @Override
@@ -530,11 +521,12 @@ public final class LocalGroup implements RaftGroup {
                     name,
                     offset,
                     exception.getMessage());
-            notifyLeadershipLost(notifiedTerm);
-            failProposals("raft group " + name + " requires a later release");
+            leadership.notifyLost(leadership.notifiedTerm());
+            proposals.failAll("raft group " + name + " requires a later release");
         }
     }
 
+    @Override
     public @Nullable NewerFormatException newerFormat() {
         return newerFormat;
     }
@@ -542,17 +534,21 @@ public final class LocalGroup implements RaftGroup {
     /// Marks the group as fenced with no further rebuild attempts. Driver thread only.
     void abortRebuild() {
         rebuildAborted = true;
-        forwarder.failAll("raft group " + name + " is fenced", true);
+        proposals.forwarder().failAll("raft group " + name + " is fenced", true);
     }
 
     public @Nullable Fence fence() {
         return fence;
     }
 
+    public long rebuilds() {
+        return rebuilds;
+    }
+
     /// Records the failure of a rebuild attempt. Driver thread only.
     synchronized void onRebuildFailed(Throwable cause) {
         Fence before = Check.present(fence, "group %d is not fenced", id);
-        fence = new Fence("its rebuild", cause, -1, before.permanent);
+        fence = new Fence("its rebuild", cause, -1, before.permanent());
     }
 
     /// Switches to the rebuilt log and payloads, as after a node restart. The group is still
@@ -562,14 +558,14 @@ public final class LocalGroup implements RaftGroup {
         payloads = newPayloads;
         leaderTerm = -1;
         leader = -1;
-        memoryOnlyEnd = 0;
+        proposals.pending().setMemoryOnlyEnd(0);
     }
 
     /// Returns the rebuilt group to service. Returns false if it was fenced permanently meanwhile.
     /// Driver thread only.
     synchronized boolean unfence() {
         Fence before = Check.present(fence, "group %d is not fenced", id);
-        if (before.permanent) {
+        if (before.permanent()) {
             return false;
         }
         fence = null;
@@ -580,8 +576,7 @@ public final class LocalGroup implements RaftGroup {
     /// Fails all remaining and future requests. Call after the threads have stopped.
     public void close() {
         closed = true;
-        failProposals("the node is stopping");
-        forwarder.failAll("the node is stopping", true);
+        proposals.close();
         failApplyTasks("the node is stopping");
         ProposalOutcome stopped =
                 new ProposalOutcome.Rejected(Reason.UNAVAILABLE, "the node is stopping");
@@ -592,17 +587,7 @@ public final class LocalGroup implements RaftGroup {
         rejectQueuedReads(stopped);
     }
 
-    /// Fails all pending proposals: appended ones as unknown, queued ones as rejected.
-    void failProposals(String reason) {
-        rejectQueuedProposals(reason);
-        pending.failAll(reason);
-    }
 
-    private void rejectQueuedProposals(String reason) {
-        for (Proposal p = proposals.poll(); p != null; p = proposals.poll()) {
-            complete(p, new ProposalOutcome.Rejected(Reason.UNAVAILABLE, reason));
-        }
-    }
 
     void rejectQueuedReads(ProposalOutcome outcome) {
         for (ReadIndex.Read read = readRequests.poll(); read != null; read = readRequests.poll()) {
@@ -611,37 +596,24 @@ public final class LocalGroup implements RaftGroup {
         }
     }
 
-    public void complete(Proposal proposal, ProposalOutcome outcome) {
-        pendingBytes.addAndGet(-proposal.bytes());
-        runCallback("proposal callback", () -> proposal.completion().onComplete(outcome));
-    }
 
-    /// Marks the group as active and wakes the driver. Any thread.
+    @Override
     public void wakeDriver() {
         active = true;
         driverSignal.wake();
     }
 
-    /// Runs a task in the group's next driver iteration. Any thread.
+    @Override
     public void runOnDriver(Runnable task) {
         driverTasks.add(task);
         wakeDriver();
     }
 
-    /// Notifies the driver that payloads need less of the journal than before. Any thread.
+    @Override
     public void onPayloadsReleased() {
         payloadsReleased.set(true);
         wakeDriver();
     }
 
-    /// Receives the outcome of a proposal that waits for its log entry.
-    public interface OutcomeListener {
-        void onOutcome(ProposalOutcome outcome);
-    }
 
-    /// The reason why a group is out of service.
-    ///
-    /// @param failedOffset the offset of the entry that could not be applied, or -1
-    /// @param permanent whether only a restart of the node can help
-    public record Fence(String activity, Throwable cause, long failedOffset, boolean permanent) {}
 }

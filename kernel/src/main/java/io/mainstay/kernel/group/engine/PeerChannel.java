@@ -188,7 +188,7 @@ public final class PeerChannel implements NetworkChannel {
         boolean mayDelay =
                 partition.highWatermark() >= 0
                         && partition.highWatermark() < partition.fetchOffset()
-                        && !group.forwarder.hasPending();
+                        && !group.proposals.forwarder().hasPending();
         int delayMs =
                 notifyPolicy.maxDelayMs(partition.fetchOffset(), mayDelay, group.clock.nanoTime());
         if (delayMs > 0) {

@@ -1,5 +1,7 @@
 package io.mainstay.kernel.group.engine;
 
+import io.mainstay.kernel.group.payload.RelocationSource;
+import java.io.Closeable;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.log.JournalSyncPolicy;
 import io.mainstay.kernel.group.payload.PayloadRelocator;
@@ -122,7 +124,7 @@ public final class RaftScheduler {
         driverSignal.allowInlineWork(wiring::isStandalone, this::driveInline);
         this.commitLinger = new CommitLinger(platform.clock(), driverSignal::wake);
         this.syncPolicy = new JournalSyncPolicy(journal, platform.clock());
-        this.relocator = new PayloadRelocator(config, platform, journal, driverSignal);
+        this.relocator = new PayloadRelocator(config, platform, journal, () -> hosted.stream().<RelocationSource>map(GroupRunner::applier).toList(), driverSignal::wake);
         this.filePin = new BackupFilePin(journal, driverSignal, applySignal);
     }
 
@@ -134,8 +136,9 @@ public final class RaftScheduler {
         return relocator;
     }
 
-    public BackupFilePin filePin() {
-        return filePin;
+    /// See [BackupFilePin#pin].
+    public Closeable pinFiles() throws IOException {
+        return filePin.pin();
     }
 
     /// Runs a task in the driver's next iteration, and ticks all groups in it.
@@ -433,7 +436,7 @@ public final class RaftScheduler {
             snapshotTaken =
                     snapshotTaken || !filePin.isPinned() && runner.applier().snapshotIfDue();
         }
-        more |= !filePin.isPinned() && relocator.startIfDue(hosted);
+        more |= !filePin.isPinned() && relocator.startIfDue();
         return more || snapshotTaken ? 0 : IDLE_NANOS;
     }
 

@@ -54,7 +54,7 @@ public final class SnapshotLoadPolicy {
     public static void requireLoaded(RaftGroups groups) throws IOException {
         for (RaftGroup hosted : groups.hosted()) {
             LocalGroup group = (LocalGroup) hosted;
-            LocalGroup.Fence fence = group.fence();
+            Fence fence = group.fence();
             if (fence != null && fence.activity().equals(LOADING)) {
                 throw loadFailure(group, fence.cause());
             }

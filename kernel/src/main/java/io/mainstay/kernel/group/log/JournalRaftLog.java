@@ -1,7 +1,6 @@
 package io.mainstay.kernel.group.log;
 
 import io.mainstay.common.Check;
-import io.mainstay.kernel.group.snapshot.SnapshotStore;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.RecordType;
 
@@ -42,7 +41,7 @@ public class JournalRaftLog implements RaftLog {
 
     private final int group;
     private final Journal journal;
-    private final SnapshotStore snapshots;
+    private final SnapshotManifests snapshots;
     private final BatchTable batches = new BatchTable();
     private final TreeMap<Integer, Long> epochStarts = new TreeMap<>();
     private volatile long startOffset;
@@ -76,7 +75,7 @@ public class JournalRaftLog implements RaftLog {
         void onDataAppended(long from, long to);
     }
 
-    public JournalRaftLog(int group, Journal journal, SnapshotStore snapshots) {
+    public JournalRaftLog(int group, Journal journal, SnapshotManifests snapshots) {
         this.group = group;
         this.journal = journal;
         this.snapshots = snapshots;

@@ -2,7 +2,6 @@ package io.mainstay.kernel.group.payload;
 
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.kernel.group.engine.LocalGroup;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,7 +16,7 @@ public final class PayloadRelocation {
     /// Max payload bytes to copy in one relocation.
     private static final long MAX_BYTES = 4 << 20;
 
-    final LocalGroup group;
+    final PayloadOwner group;
     final JournalPayloadStore payloads;
     private final List<PayloadRecord> records;
     private final LivePayloads live;
@@ -33,7 +32,7 @@ public final class PayloadRelocation {
 
     /// @param records in address and journal order, with no other record of the group between them
     public PayloadRelocation(
-            LocalGroup group,
+            PayloadOwner group,
             JournalPayloadStore payloads,
             List<PayloadRecord> records,
             LivePayloads live,

@@ -1,10 +1,7 @@
 package io.mainstay.kernel.group.payload;
 
+import java.util.function.Supplier;
 import io.mainstay.kernel.group.RaftGroupsConfig;
-import io.mainstay.kernel.group.engine.GroupApplier;
-import io.mainstay.kernel.group.engine.GroupRunner;
-import io.mainstay.kernel.group.engine.LocalGroup;
-import io.mainstay.kernel.group.engine.WorkSignal;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.Journal.JournalFailedException;
 import io.mainstay.kernel.journal.Journal.JournalFullException;
@@ -72,7 +69,8 @@ public final class PayloadRelocator {
     private final int blockBytes;
     private final Platform platform;
     private final Journal journal;
-    private final WorkSignal driverSignal;
+    private final Supplier<List<RelocationSource>> sources;
+    private final Runnable wakeDriver;
 
     /// The relocation in progress. The stage determines which thread owns it. Written before
     /// `stage`.
@@ -87,12 +85,14 @@ public final class PayloadRelocator {
     private volatile Stage stage = Stage.IDLE;
     private volatile long relocatedBytes;
 
+    /// @param sources returns the current source of each hosted group
     public PayloadRelocator(
-            RaftGroupsConfig config, Platform platform, Journal journal, WorkSignal driverSignal) {
+            RaftGroupsConfig config, Platform platform, Journal journal, Supplier<List<RelocationSource>> sources, Runnable wakeDriver) {
         this.spanBytes = config.payloadSpanBytes();
         this.platform = platform;
         this.journal = journal;
-        this.driverSignal = driverSignal;
+        this.sources = sources;
+        this.wakeDriver = wakeDriver;
         // Small segments need small records.
         this.blockBytes = Math.min(BLOCK_BYTES, journal.stats().segmentBytes() / 4);
         this.nextCheckAt = platform.clock().nanoTime();
@@ -105,32 +105,33 @@ public final class PayloadRelocator {
 
     /// Starts a relocation if the journal is too long; returns whether to call again immediately.
     /// Apply thread only.
-    public boolean startIfDue(List<GroupRunner> groups) {
+    public boolean startIfDue() {
         if (stage != Stage.IDLE || platform.clock().nanoTime() - nextCheckAt < 0) {
             return false;
         }
-        GroupApplier oldestApplier = null;
+        List<RelocationSource> groups = sources.get();
+        RelocationSource oldestGroup = null;
         long end = journal.end();
         long oldest = end - spanBytes;
-        for (GroupRunner group : groups) {
-            long position = group.applier().oldestPayloadPosition(end);
+        for (RelocationSource group : groups) {
+            long position = group.oldestPayloadPosition(end);
             if (position < oldest) {
                 oldest = position;
-                oldestApplier = group.applier();
+                oldestGroup = group;
             }
         }
-        if (oldestApplier == null || end - oldest <= spanBytes + 3 * livePayloadBytes(groups)) {
+        if (oldestGroup == null || end - oldest <= spanBytes + 3 * livePayloadBytes(groups)) {
             nextCheckAt = platform.clock().nanoTime() + CHECK_INTERVAL_NANOS;
             return false;
         }
-        GroupApplier.RelocationStep step = oldestApplier.planRelocation(runBytes);
+        RelocationStep step = oldestGroup.planRelocation(runBytes);
         switch (step) {
-            case GroupApplier.RelocationStep.NotNow _ ->
+            case RelocationStep.NotNow _ ->
                     nextCheckAt = platform.clock().nanoTime() + CHECK_INTERVAL_NANOS;
-            case GroupApplier.RelocationStep.Released _ -> {
+            case RelocationStep.Released _ -> {
                 return true;
             }
-            case GroupApplier.RelocationStep.Copy(PayloadRelocation relocation) -> {
+            case RelocationStep.Copy(PayloadRelocation relocation) -> {
                 current = relocation;
                 stage = Stage.READING;
                 platform.threads().start("mainstay-relocate", () -> read(relocation));
@@ -139,10 +140,10 @@ public final class PayloadRelocator {
         return false;
     }
 
-    private static long livePayloadBytes(List<GroupRunner> groups) {
+    private static long livePayloadBytes(List<RelocationSource> groups) {
         long total = 0;
-        for (GroupRunner group : groups) {
-            total += group.applier().livePayloadBytes();
+        for (RelocationSource group : groups) {
+            total += group.livePayloadBytes();
         }
         return total;
     }
@@ -151,7 +152,7 @@ public final class PayloadRelocator {
         try {
             relocation.read(blockBytes);
             stage = Stage.READ;
-            driverSignal.wake();
+            wakeDriver.run();
         } catch (IOException e) {
             backOff(relocation, String.valueOf(e.getMessage()));
         } catch (RuntimeException | Error e) {
@@ -187,8 +188,8 @@ public final class PayloadRelocator {
     }
 
     private void write(PayloadRelocation relocation) {
-        LocalGroup group = relocation.group;
-        if (group.isFenced() || group.payloads != relocation.payloads) {
+        PayloadOwner group = relocation.group;
+        if (group.isFenced() || group.currentPayloads() != relocation.payloads) {
             finish();
             return;
         }
@@ -197,7 +198,7 @@ public final class PayloadRelocator {
                 long end =
                         journal.append(
                                 RecordType.BODIES,
-                                group.id,
+                                group.id(),
                                 block.start(),
                                 block.end(),
                                 0,
@@ -222,7 +223,7 @@ public final class PayloadRelocator {
 
     /// Switches readers to the new blocks, which are durable. Apply thread only.
     private void relocated(PayloadRelocation relocation) {
-        if (relocation.group.payloads == relocation.payloads) {
+        if (relocation.group.currentPayloads() == relocation.payloads) {
             relocation.payloads.onRelocated(relocation.written());
             relocation.group.onPayloadsReleased();
             relocatedBytes += relocation.copiedBytes();
@@ -232,7 +233,7 @@ public final class PayloadRelocator {
                 loggedFailure = null;
                 LOG.info(
                         "Raft group {}: resumed relocating old messages out of the oldest journal segments",
-                        relocation.group.name);
+                        relocation.group.name());
             }
         }
         finish();
@@ -248,11 +249,11 @@ public final class PayloadRelocator {
     }
 
     private void backOff(PayloadRelocation relocation, String reason) {
-        if (!relocation.group.stopping && !reason.equals(loggedFailure)) {
+        if (!relocation.group.isStopping() && !reason.equals(loggedFailure)) {
             loggedFailure = reason;
             LOG.warn(
                     "Raft group {}: cannot relocate old messages, so the oldest journal segments cannot be deleted; retrying every {} s: {}",
-                    relocation.group.name,
+                    relocation.group.name(),
                     TimeUnit.NANOSECONDS.toSeconds(FAILURE_BACKOFF_NANOS),
                     reason);
         }

@@ -1,6 +1,5 @@
 package io.mainstay.kernel.group.payload;
 
-import io.mainstay.kernel.group.snapshot.SnapshotServer;
 import io.mainstay.kernel.group.transport.BulkLink;
 import io.mainstay.kernel.group.transport.PeerLink;
 
@@ -36,13 +35,20 @@ public final class PayloadRepair {
     private final int group;
     private final PeerLink peers;
     private final BulkLink link;
+    private final RequestEncoder requests;
     private final Supplier<List<Integer>> otherVoters;
 
+    /// Encodes the request for the live payloads in an address range.
+    public interface RequestEncoder {
+        ByteBuffer encode(int group, long from, long to, int maxBytes);
+    }
+
     /// @param otherVoters the group's voters except this node
-    public PayloadRepair(int group, PeerLink peers, Supplier<List<Integer>> otherVoters) {
+    public PayloadRepair(int group, PeerLink peers, RequestEncoder requests, Supplier<List<Integer>> otherVoters) {
         this.group = group;
         this.peers = peers;
         this.link = peers.bulk();
+        this.requests = requests;
         this.otherVoters = otherVoters;
     }
 
@@ -112,7 +118,7 @@ public final class PayloadRepair {
                 try {
                     return link.request(
                                     node,
-                                    SnapshotServer.repairRequest(group, address, to, BLOCK_BYTES))
+                                    requests.encode(group, address, to, BLOCK_BYTES))
                             .toCompletableFuture()
                             .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
                 } catch (ExecutionException e) {

@@ -1,7 +1,6 @@
 package io.mainstay.kernel.group.proposal;
 
 import io.mainstay.kernel.group.GroupCommit;
-import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.platform.Clock;
 
 import java.time.Duration;
@@ -28,6 +27,9 @@ import java.util.concurrent.TimeUnit;
 /// served. Linux's ext4 and MariaDB batch their commits for the same reason.
 public final class CommitLinger implements GroupCommit {
 
+    /// See [#setMaxDelay].
+    public static final Duration DEFAULT_MAX_DELAY = Duration.ofMillis(1);
+
     /// Max target. At this size the commit is a small part of the commands' total cost.
     private static final int MAX_TARGET_COMMANDS = 64;
 
@@ -43,7 +45,7 @@ public final class CommitLinger implements GroupCommit {
     private final Runnable wakeDriver;
 
     // All fields below are guarded by `this`.
-    private long maxDelayNanos = RaftGroups.DEFAULT_COMMIT_DELAY.toNanos();
+    private long maxDelayNanos = DEFAULT_MAX_DELAY.toNanos();
     private List<Runnable> joined = new ArrayList<>();
     private int commands;
     private long bytes;

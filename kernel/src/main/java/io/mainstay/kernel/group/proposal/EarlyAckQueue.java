@@ -1,7 +1,6 @@
 package io.mainstay.kernel.group.proposal;
 
 import io.mainstay.kernel.group.Durability;
-import io.mainstay.kernel.group.engine.LocalGroup;
 import io.mainstay.kernel.group.log.BatchRef;
 
 import java.util.ArrayDeque;
@@ -12,12 +11,14 @@ import java.util.function.Predicate;
 /// append order. Confined to the driver thread.
 public final class EarlyAckQueue {
 
-    private final LocalGroup group;
+    private final ProposalTarget group;
+    private final PendingProposals pending;
     private final Queue<Appended> awaitingQuorum = new ArrayDeque<>();
     private final Queue<Appended> awaitingSync = new ArrayDeque<>();
 
-    public EarlyAckQueue(LocalGroup group) {
+    public EarlyAckQueue(ProposalTarget group, PendingProposals pending) {
         this.group = group;
+        this.pending = pending;
     }
 
     public void add(Durability level, long offset, int term) {
@@ -35,8 +36,8 @@ public final class EarlyAckQueue {
     public void acknowledge() {
         // Followers sync before they acknowledge, so this is later than the level requires. A sole
         // voter acknowledges as soon as it has written the entry.
-        acknowledge(awaitingQuorum, batch -> batch.lastOffset < group.log.committedEnd());
-        acknowledge(awaitingSync, batch -> batch.recordEnd <= group.journal.synced());
+        acknowledge(awaitingQuorum, batch -> batch.lastOffset < group.log().committedEnd());
+        acknowledge(awaitingSync, batch -> batch.recordEnd <= group.journal().synced());
     }
 
     /// Whether a proposal waits for a sync of the journal.
@@ -46,12 +47,12 @@ public final class EarlyAckQueue {
 
     private void acknowledge(Queue<Appended> waiting, Predicate<BatchRef> reached) {
         for (Appended first = waiting.peek(); first != null; first = waiting.peek()) {
-            if (group.pending.has(first.offset, first.term)) {
-                BatchRef batch = group.log.batchContaining(first.offset);
+            if (pending.has(first.offset, first.term)) {
+                BatchRef batch = group.log().batchContaining(first.offset);
                 if (batch == null || batch.epoch != first.term || !reached.test(batch)) {
                     return;
                 }
-                group.pending.acknowledgeEarly(first.offset);
+                pending.acknowledgeEarly(first.offset);
             }
             waiting.remove();
         }

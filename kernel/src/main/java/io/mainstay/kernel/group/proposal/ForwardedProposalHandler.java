@@ -4,7 +4,6 @@ import io.mainstay.kernel.group.log.LargePayload;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.ProposalOutcome.Reason;
-import io.mainstay.kernel.group.engine.LocalGroup;
 import io.mainstay.kernel.group.transport.RaftFrame;
 import io.mainstay.kernel.group.transport.RaftOutbox;
 
@@ -28,7 +27,8 @@ public final class ForwardedProposalHandler {
     /// during the term.
     private static final int MAX_SENDERS = 64;
 
-    private final LocalGroup group;
+    private final ProposalTarget group;
+    private final ProposalQueue queue;
     private final RaftOutbox outbox;
     private final PayloadUploads uploads;
 
@@ -37,8 +37,9 @@ public final class ForwardedProposalHandler {
 
     private int sendersTerm = -1;
 
-    public ForwardedProposalHandler(LocalGroup group, RaftOutbox outbox) {
+    public ForwardedProposalHandler(ProposalTarget group, ProposalQueue queue, RaftOutbox outbox) {
         this.group = group;
+        this.queue = queue;
         this.outbox = outbox;
         this.uploads = new PayloadUploads(group.largeCommands());
     }
@@ -63,7 +64,7 @@ public final class ForwardedProposalHandler {
         if (!isDuplicate(node, frame, forwarded, sender)) {
             PayloadUploads.Key key =
                     new PayloadUploads.Key(frame.incarnation(), forwarded.number());
-            received = uploads.add(key, chunk, group.clock.nanoTime());
+            received = uploads.add(key, chunk, group.clock().nanoTime());
             if (received < 0) {
                 ProposalOutcome.Rejected rejected =
                         group.largeCommands().overloaded(chunk.payloadBytes());
@@ -89,7 +90,7 @@ public final class ForwardedProposalHandler {
         if (group.isFenced() || group.activeLeaderTerm() != sendersTerm) {
             uploads.clear();
         } else {
-            uploads.expire(group.clock.nanoTime());
+            uploads.expire(group.clock().nanoTime());
         }
     }
 
@@ -97,7 +98,7 @@ public final class ForwardedProposalHandler {
     private @Nullable SenderState senderState(
             int node, RaftFrame frame, RaftFrame.ForwardedProposal forwarded) {
         int leaderTerm = group.activeLeaderTerm();
-        if (leaderTerm < 0 || !group.rules.acceptsTerm(leaderTerm, frame.correlationId())) {
+        if (leaderTerm < 0 || !group.rules().acceptsTerm(leaderTerm, frame.correlationId())) {
             // The sender will soon learn the later term. A proposal for an earlier term must never
             // be appended.
             reject(
@@ -105,7 +106,7 @@ public final class ForwardedProposalHandler {
                     frame,
                     forwarded,
                     new ProposalOutcome.Rejected(
-                            Reason.NOT_LEADER, "raft group " + group.name + " has another leader"));
+                            Reason.NOT_LEADER, "raft group " + group.name() + " has another leader"));
             return null;
         }
         if (sendersTerm != leaderTerm) {
@@ -123,7 +124,7 @@ public final class ForwardedProposalHandler {
     /// Whether the proposal was already accepted or rejected. Resends an earlier rejection.
     private boolean isDuplicate(
             int node, RaftFrame frame, RaftFrame.ForwardedProposal forwarded, SenderState sender) {
-        if (!group.rules.isDuplicate(sender.isDuplicateOrStale(forwarded))) {
+        if (!group.rules().isDuplicate(sender.isDuplicateOrStale(forwarded))) {
             return false;
         }
         ProposalOutcome.Rejected earlierRejection = sender.rejected.get(forwarded.number());
@@ -152,9 +153,9 @@ public final class ForwardedProposalHandler {
                     }
                 };
         Proposal proposal = Proposal.forwarded(node, forwarded, payload, sendersTerm, completion);
-        ProposalOutcome.Rejected rejected = group.checkAdmission(proposal, forwarded.freeing());
+        ProposalOutcome.Rejected rejected = queue.checkAdmission(proposal, forwarded.freeing());
         if (rejected == null) {
-            group.enqueue(proposal);
+            queue.enqueue(proposal);
         } else {
             // The rejection promises that the proposal is never applied, so a duplicate of the
             // frame must be rejected too.

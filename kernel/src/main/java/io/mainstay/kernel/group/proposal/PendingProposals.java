@@ -2,7 +2,6 @@ package io.mainstay.kernel.group.proposal;
 
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
-import io.mainstay.kernel.group.engine.LocalGroup;
 import io.mainstay.kernel.group.log.BatchRef;
 
 import org.jspecify.annotations.Nullable;
@@ -14,16 +13,30 @@ import java.util.concurrent.ConcurrentHashMap;
 /// completed exactly once. Thread-safe.
 public final class PendingProposals {
 
-    private final LocalGroup group;
+    private final ProposalTarget group;
+    private final ProposalQueue queue;
     private final ConcurrentHashMap<Long, Pending> byOffset = new ConcurrentHashMap<>();
+
+    /// The offset after the last [Durability#LEADER_MEMORY] entry in the page cache, which a sole
+    /// voter may apply before the sync. Written by the driver.
+    private volatile long memoryOnlyEnd;
 
     /// @param term the term of the append; an entry of another term at its offset means that the
     ///     proposal is lost
     /// @param acknowledged whether the proposer already got an early acknowledgement
     public record Pending(Proposal proposal, int term, boolean acknowledged) {}
 
-    public PendingProposals(LocalGroup group) {
+    PendingProposals(ProposalTarget group, ProposalQueue queue) {
         this.group = group;
+        this.queue = queue;
+    }
+
+    public long memoryOnlyEnd() {
+        return memoryOnlyEnd;
+    }
+
+    public void setMemoryOnlyEnd(long offset) {
+        memoryOnlyEnd = offset;
     }
 
     public void add(long offset, Proposal proposal, int term) {
@@ -43,7 +56,7 @@ public final class PendingProposals {
     /// Whether all entries of the batch may be applied before they are synced. Entries of an
     /// earlier term or process may not.
     public boolean isMemoryOnly(BatchRef batch) {
-        if (batch.lastOffset >= group.memoryOnlyEnd) {
+        if (batch.lastOffset >= memoryOnlyEnd) {
             return false;
         }
         for (long offset = batch.baseOffset; offset <= batch.lastOffset; offset++) {
@@ -75,9 +88,9 @@ public final class PendingProposals {
     /// bytes.
     public void complete(Pending pending, ProposalOutcome outcome) {
         if (pending.acknowledged) {
-            group.pendingBytes.addAndGet(-pending.proposal.bytes());
+            queue.release(pending.proposal);
         } else {
-            group.complete(pending.proposal, outcome);
+            queue.complete(pending.proposal, outcome);
         }
     }
 

@@ -5,7 +5,6 @@ import io.mainstay.kernel.group.NewerFormatException;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.ProposalOutcome.Reason;
-import io.mainstay.kernel.group.engine.LocalGroup;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,16 +12,16 @@ import org.jspecify.annotations.Nullable;
 /// thread.
 ///
 /// @param maxPendingBytes max bytes of uncompleted proposals
-public record ProposalAdmission(LocalGroup group, long maxPendingBytes) {
+public record ProposalAdmission(ProposalTarget group, ProposalQueue queue, long maxPendingBytes) {
 
     /// Returns a rejection if this replica can neither append nor forward the proposal, else null.
     public ProposalOutcome.@Nullable Rejected checkAvailable(Proposal proposal) {
-        if (group.journal.hasFailed()) {
+        if (group.journal().hasFailed()) {
             return new ProposalOutcome.Rejected(
                     Reason.JOURNAL_FAILED,
                     "this node's journal has failed and accepts no writes until the node is restarted");
         }
-        if (group.isFenced() || group.stopping) {
+        if (group.isFenced() || group.isStopping()) {
             return unavailable();
         }
         NewerFormatException newerFormat = group.newerFormat();
@@ -30,11 +29,11 @@ public record ProposalAdmission(LocalGroup group, long maxPendingBytes) {
             return new ProposalOutcome.Rejected(
                     Reason.UNAVAILABLE,
                     "raft group "
-                            + group.name
+                            + group.name()
                             + " requires a later release: "
                             + newerFormat.getMessage());
         }
-        if (proposal.level() > group.maxFormatLevel.getAsInt()) {
+        if (proposal.level() > group.maxFormatLevel()) {
             return new ProposalOutcome.Rejected(
                     Reason.UNAVAILABLE,
                     "this operation needs format level "
@@ -50,21 +49,21 @@ public record ProposalAdmission(LocalGroup group, long maxPendingBytes) {
         if (rejection != null) {
             return rejection;
         }
-        DiskQuorum disks = group.diskQuorum;
-        if (!freeing && group.journal.isFull() && disks == DiskQuorum.OTHERS_HAVE_SPACE) {
+        DiskQuorum disks = queue.diskQuorum();
+        if (!freeing && group.journal().isFull() && disks == DiskQuorum.OTHERS_HAVE_SPACE) {
             // Another replica is about to become the leader, and the proposer retries there.
             return new ProposalOutcome.Rejected(
                     Reason.NOT_LEADER,
                     "this node's free disk space is below disk.watermark-bytes: another node leads raft group "
-                            + group.name
+                            + group.name()
                             + " or is about to");
         }
-        if (!freeing && group.journal.isFull()) {
+        if (!freeing && group.journal().isFull()) {
             return new ProposalOutcome.Rejected(
                     Reason.DISK_FULL,
                     "write rejected: free disk space is below disk.watermark-bytes, so only writes that free space are accepted");
         }
-        if (!group.isActiveLeader()) {
+        if (group.activeLeaderTerm() < 0) {
             return notLeader();
         }
         if (!freeing && disks == DiskQuorum.MAJORITY_IS_LOW) {
@@ -72,13 +71,13 @@ public record ProposalAdmission(LocalGroup group, long maxPendingBytes) {
                     Reason.DISK_FULL,
                     "write rejected: free disk space on a majority of replicas is below disk.watermark-bytes, so only writes that free space are accepted");
         }
-        if (!freeing && group.pendingBytes.get() + proposal.bytes() > maxPendingBytes) {
+        if (!freeing && queue.pendingBytes() + proposal.bytes() > maxPendingBytes) {
             return new ProposalOutcome.Rejected(
                     Reason.OVERLOADED,
                     "raft group "
-                            + group.name
+                            + group.name()
                             + " has "
-                            + group.pendingBytes.get()
+                            + queue.pendingBytes()
                             + " bytes of pending writes (limit: "
                             + maxPendingBytes
                             + " bytes); retry later");
@@ -89,23 +88,23 @@ public record ProposalAdmission(LocalGroup group, long maxPendingBytes) {
     public ProposalOutcome.Rejected unavailable() {
         return new ProposalOutcome.Rejected(
                 Reason.UNAVAILABLE,
-                "raft group " + group.name + (group.isFenced() ? " is fenced" : " is stopping"));
+                "raft group " + group.name() + (group.isFenced() ? " is fenced" : " is stopping"));
     }
 
     private ProposalOutcome.Rejected notLeader() {
         return new ProposalOutcome.Rejected(
                 Reason.NOT_LEADER,
-                group.leaderTerm >= 0
+                group.leaderTerm() >= 0
                         ? "raft group "
-                                + group.name
+                                + group.name()
                                 + " has a new leader that is still applying its log; retry shortly"
                         : notLeaderMessage(group));
     }
 
-    public static String notLeaderMessage(LocalGroup group) {
-        int leader = group.leader;
+    public static String notLeaderMessage(ProposalTarget group) {
+        int leader = group.leader();
         return "raft group "
-                + group.name
+                + group.name()
                 + (leader < 0 ? " has no leader" : " is led by " + group.displayName(leader));
     }
 }

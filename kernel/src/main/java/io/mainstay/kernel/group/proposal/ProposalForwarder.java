@@ -4,7 +4,6 @@ import io.mainstay.kernel.group.log.LargePayload;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.ProposalOutcome.Reason;
-import io.mainstay.kernel.group.engine.LocalGroup;
 import io.mainstay.kernel.group.transport.RaftFrame;
 import io.mainstay.kernel.group.transport.RaftOutbox;
 
@@ -41,7 +40,8 @@ public final class ProposalForwarder {
     /// Retry interval while there is no leader, or the new leader is still applying earlier terms.
     private static final long SHORT_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    private final LocalGroup group;
+    private final ProposalTarget group;
+    private final ProposalQueue queue;
     private final RaftOutbox outbox;
     private final long maxBytes;
     private final long incarnation;
@@ -57,8 +57,9 @@ public final class ProposalForwarder {
     private volatile int publishedTerm;
 
     /// @param seed a random number, used as the incarnation and as the base of proposal numbers
-    public ProposalForwarder(LocalGroup group, RaftOutbox outbox, long maxBytes, long seed) {
+    ProposalForwarder(ProposalTarget group, ProposalQueue queue, RaftOutbox outbox, long maxBytes, long seed) {
         this.group = group;
+        this.queue = queue;
         this.outbox = outbox;
         this.maxBytes = maxBytes;
         this.incarnation = seed;
@@ -72,12 +73,12 @@ public final class ProposalForwarder {
                     proposal,
                     Reason.OVERLOADED,
                     "raft group %s has %d bytes of pending writes from this node (limit: %d bytes); retry later"
-                            .formatted(group.name, bytes.get(), maxBytes));
+                            .formatted(group.name(), bytes.get(), maxBytes));
             return;
         }
         bytes.addAndGet(proposal.bytes());
         long number = numbers.incrementAndGet();
-        pending.put(number, new Submission(proposal, number, freeing, group.clock.nanoTime()));
+        pending.put(number, new Submission(proposal, number, freeing, group.clock().nanoTime()));
     }
 
     private void reject(Proposal proposal, Reason reason, String message) {
@@ -98,12 +99,12 @@ public final class ProposalForwarder {
         if (pending.isEmpty()) {
             return Long.MAX_VALUE;
         }
-        long now = group.clock.nanoTime();
+        long now = group.clock().nanoTime();
         long next = Long.MAX_VALUE;
         int published = publishedTerm;
         for (Submission submission : pending.values()) {
             if (submission.sentTerm >= 0
-                    && group.rules.isTermOver(submission.sentTerm, published)) {
+                    && group.rules().isTermOver(submission.sentTerm, published)) {
                 // The whole term is applied locally and did not contain this proposal.
                 submission.sentTerm = -1;
                 submission.nextAt = now;
@@ -125,7 +126,7 @@ public final class ProposalForwarder {
             complete(
                     submission,
                     new ProposalOutcome.Unknown(
-                            "the leader of raft group " + group.name + " did not respond in time"));
+                            "the leader of raft group " + group.name() + " did not respond in time"));
         } else {
             ProposalOutcome.Rejected last = submission.rejection;
             String reason = last == null ? "it has no leader" : last.message();
@@ -135,7 +136,7 @@ public final class ProposalForwarder {
                             Reason.UNAVAILABLE,
                             "raft group %s accepted no write for %d s: %s"
                                     .formatted(
-                                            group.name,
+                                            group.name(),
                                             TimeUnit.NANOSECONDS.toSeconds(TIMEOUT_NANOS),
                                             reason)));
         }
@@ -143,24 +144,24 @@ public final class ProposalForwarder {
 
     private void send(Submission submission, long now) {
         submission.nextAt = now + SHORT_RETRY_NANOS;
-        int leader = group.leader;
-        if (leader < 0 || submission.sentTerm >= 0 && submission.sentTerm != group.term) {
+        int leader = group.leader();
+        if (leader < 0 || submission.sentTerm >= 0 && submission.sentTerm != group.term()) {
             // There is no leader, or the proposal sent to an earlier leader may still be committed.
             return;
         }
-        if (leader == group.nodeId) {
+        if (leader == group.nodeId()) {
             appendLocally(submission, now);
             return;
         }
-        submission.sentTerm = group.term;
-        submission.lastTerm = group.term;
+        submission.sentTerm = group.term();
+        submission.lastTerm = group.term();
         submission.nextAt = now + RESEND_NANOS;
         long lowestPending = pending.firstKey();
         ByteBuffer frame =
                 RaftFrame.proposal(
-                        group.id,
+                        group.id(),
                         incarnation,
-                        group.term,
+                        group.term(),
                         submission.number,
                         lowestPending,
                         submission.freeing,
@@ -173,7 +174,7 @@ public final class ProposalForwarder {
                 leader,
                 frame,
                 0,
-                () -> submission.nextAt = group.clock.nanoTime() + SHORT_RETRY_NANOS);
+                () -> submission.nextAt = group.clock().nanoTime() + SHORT_RETRY_NANOS);
     }
 
     private RaftFrame.PayloadChunk chunk(LargePayload payload, int position) {
@@ -196,7 +197,7 @@ public final class ProposalForwarder {
                 || received == submission.payloadReceived) {
             return;
         }
-        long now = group.clock.nanoTime();
+        long now = group.clock().nanoTime();
         submission.payloadReceived = received;
         if (received > submission.maxPayloadReceived) {
             // On a slow link the timeout counts from the last progress.
@@ -212,7 +213,7 @@ public final class ProposalForwarder {
     /// disk or link the timeout of that command, and of those queued behind it, counts from the
     /// last progress.
     public void onChunkAppended(int term) {
-        long now = group.clock.nanoTime();
+        long now = group.clock().nanoTime();
         for (Submission submission : pending.values()) {
             if (submission.sentTerm == term) {
                 submission.startedAt = now;
@@ -228,7 +229,7 @@ public final class ProposalForwarder {
         }
         Proposal local =
                 submission.proposal.forwarded(
-                        group.nodeId,
+                        group.nodeId(),
                         submission.number,
                         term,
                         outcome -> {
@@ -236,12 +237,12 @@ public final class ProposalForwarder {
                                 onLocalRejection(submission, rejected);
                             }
                         });
-        ProposalOutcome.Rejected rejected = group.checkAdmission(local, submission.freeing);
+        ProposalOutcome.Rejected rejected = queue.checkAdmission(local, submission.freeing);
         submission.sentTerm = term;
         submission.nextAt = now + RESEND_NANOS;
         if (rejected == null) {
             submission.lastTerm = term;
-            group.enqueue(local);
+            queue.enqueue(local);
         } else {
             onLocalRejection(submission, rejected);
         }
@@ -255,8 +256,8 @@ public final class ProposalForwarder {
 
     /// Resends all proposals if the connection to the leader has closed, since frames may be lost.
     public void onDisconnected(int node) {
-        if (node == group.leader) {
-            long now = group.clock.nanoTime();
+        if (node == group.leader()) {
+            long now = group.clock().nanoTime();
             pending.values().forEach(submission -> submission.nextAt = now);
         }
     }
@@ -277,7 +278,7 @@ public final class ProposalForwarder {
             case NOT_LEADER, JOURNAL_FAILED, UNAVAILABLE -> {
                 // Retry: another replica will become the leader.
                 submission.rejection = rejection;
-                submission.nextAt = group.clock.nanoTime() + SHORT_RETRY_NANOS;
+                submission.nextAt = group.clock().nanoTime() + SHORT_RETRY_NANOS;
             }
         }
     }
@@ -290,7 +291,7 @@ public final class ProposalForwarder {
 
     /// Removes and returns the listener for an applied entry with this node's proposal number, or
     /// null. Apply thread only.
-    public LocalGroup.@Nullable OutcomeListener onApplied(long number) {
+    public @Nullable OutcomeListener onApplied(long number) {
         return pending.remove(number);
     }
 
@@ -309,7 +310,7 @@ public final class ProposalForwarder {
     public void onSnapshotInstalled() {
         failAll(
                 "raft group "
-                        + group.name
+                        + group.name()
                         + " installed a snapshot on this node, so the outcome of the write is unknown",
                 false);
     }
@@ -332,7 +333,7 @@ public final class ProposalForwarder {
     }
 
     /// A submitted proposal without an outcome yet.
-    private final class Submission implements LocalGroup.OutcomeListener {
+    private final class Submission implements OutcomeListener {
         final Proposal proposal;
         final long number;
         final boolean freeing;

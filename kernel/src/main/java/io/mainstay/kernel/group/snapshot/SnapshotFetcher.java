@@ -1,7 +1,6 @@
 package io.mainstay.kernel.group.snapshot;
 
 import io.mainstay.common.Check;
-import io.mainstay.kernel.group.engine.LocalGroup;
 import io.mainstay.kernel.group.payload.JournalPayloadStore;
 import io.mainstay.kernel.group.payload.PayloadBlock;
 import io.mainstay.kernel.group.transport.BulkLink;
@@ -71,7 +70,7 @@ public final class SnapshotFetcher {
         OUTDATED
     }
 
-    private final LocalGroup group;
+    private final SnapshotOwner group;
     private final JournalPayloadStore payloads;
     private final SnapshotStore snapshots;
     private final BulkLink link;
@@ -102,7 +101,7 @@ public final class SnapshotFetcher {
     private final Map<String, Long> copied = new TreeMap<>();
 
     public SnapshotFetcher(
-            LocalGroup group,
+            SnapshotOwner group,
             JournalPayloadStore payloads,
             SnapshotStore snapshots,
             BulkLink link,
@@ -120,7 +119,7 @@ public final class SnapshotFetcher {
     ///
     /// @return whether the transfer is complete, so that the engine may fetch the snapshot
     public boolean prepare(OffsetAndEpoch snapshotId, int node) {
-        long now = group.clock.nanoTime();
+        long now = group.clock().nanoTime();
         lastRequestedAt = now;
         if (!snapshotId.equals(snapshot) || node != leader) {
             if (stage == Stage.COMPLETE) {
@@ -132,7 +131,7 @@ public final class SnapshotFetcher {
             enterStage(Stage.LENGTH, now);
             payloads.setReceiving(true);
         }
-        return group.rules.mayInstallSnapshot(stage == Stage.COMPLETE);
+        return group.rules().mayInstallSnapshot(stage == Stage.COMPLETE);
     }
 
     /// Returns true once if the snapshot is outdated and the engine must request the leader's
@@ -165,18 +164,18 @@ public final class SnapshotFetcher {
         if (snapshot == null) {
             return Long.MAX_VALUE;
         }
-        long now = group.clock.nanoTime();
+        long now = group.clock().nanoTime();
         if (now - lastRequestedAt > IDLE_TIMEOUT_NANOS) {
             reset();
             copied.clear();
             return Long.MAX_VALUE;
         }
-        if (stage == Stage.SYNCING && group.journal.synced() >= writtenUpTo) {
+        if (stage == Stage.SYNCING && group.journal().synced() >= writtenUpTo) {
             stage = Stage.COMPLETE;
             if (receivedBytes > 0) {
                 LOG.info(
                         "Raft group {}: received {} bytes of messages from {} with its snapshot at offset {}",
-                        group.name,
+                        group.name(),
                         receivedBytes,
                         group.displayName(leader),
                         snapshot.offset());
@@ -219,7 +218,7 @@ public final class SnapshotFetcher {
         }
         if (stage == Stage.LENGTH) {
             sendRequest(
-                    SnapshotServer.requestHeader(SnapshotServer.LENGTH, group.id, snapshotId, 0),
+                    SnapshotServer.requestHeader(SnapshotServer.LENGTH, group.id(), snapshotId, 0),
                     response -> {
                         length = response.getLong();
                         stage = Stage.MISSING;
@@ -231,7 +230,7 @@ public final class SnapshotFetcher {
             case FILES ->
                     sendRequest(
                             SnapshotServer.requestHeader(
-                                    SnapshotServer.FILES, group.id, snapshotId, 0),
+                                    SnapshotServer.FILES, group.id(), snapshotId, 0),
                             response -> {
                                 files.clear();
                                 files.putAll(SnapshotServer.decodeList(response));
@@ -246,9 +245,9 @@ public final class SnapshotFetcher {
 
     private void requestPayloads(OffsetAndEpoch snapshotId) {
         long[] range = missing.element();
-        int max = Math.min(MAX_BLOCK_BYTES, group.journal.stats().segmentBytes() / 4);
+        int max = Math.min(MAX_BLOCK_BYTES, group.journal().stats().segmentBytes() / 4);
         sendRequest(
-                SnapshotServer.payloadsRequest(group.id, snapshotId, range[0], range[1], span, max),
+                SnapshotServer.payloadsRequest(group.id(), snapshotId, range[0], range[1], span, max),
                 response -> onPayloads(range, response));
     }
 
@@ -266,7 +265,7 @@ public final class SnapshotFetcher {
         String name = Check.present(nextIncompleteFile(), "no file is left to copy");
         long from = copied.getOrDefault(name, 0L);
         sendRequest(
-                SnapshotServer.fileRequest(group.id, snapshotId, name, from),
+                SnapshotServer.fileRequest(group.id(), snapshotId, name, from),
                 response ->
                         runOffDriver(
                                 () -> {
@@ -298,7 +297,7 @@ public final class SnapshotFetcher {
     private void runOffDriver(DiskTask task, Runnable then) {
         int startGeneration = generation;
         // Send no request until the task has finished.
-        nextAt = group.clock.nanoTime() + Long.MAX_VALUE / 4;
+        nextAt = group.clock().nanoTime() + Long.MAX_VALUE / 4;
         threads.start(
                 "mainstay-intake",
                 () -> {
@@ -312,7 +311,7 @@ public final class SnapshotFetcher {
                     group.runOnDriver(
                             () -> {
                                 if (startGeneration == generation) {
-                                    nextAt = group.clock.nanoTime();
+                                    nextAt = group.clock().nanoTime();
                                     if (reason == null) {
                                         then.run();
                                     } else {
@@ -328,12 +327,12 @@ public final class SnapshotFetcher {
     private void onFailure(String reason) {
         LOG.debug(
                 "Raft group {}: failed to fetch the payloads or files of a snapshot, retrying: {}",
-                group.name,
+                group.name(),
                 reason);
         if (stage == Stage.COPYING) {
             stage = Stage.FILES;
         }
-        nextAt = group.clock.nanoTime() + RETRY_NANOS;
+        nextAt = group.clock().nanoTime() + RETRY_NANOS;
     }
 
     private void sendRequest(ByteBuffer request, Consumer<ByteBuffer> then) {
@@ -365,7 +364,7 @@ public final class SnapshotFetcher {
 
     private void findMissingRanges() {
         int startGeneration = generation;
-        nextAt = group.clock.nanoTime() + IDLE_TIMEOUT_NANOS;
+        nextAt = group.clock().nanoTime() + IDLE_TIMEOUT_NANOS;
         group.whenApplied(
                 -1,
                 () -> {
@@ -382,14 +381,14 @@ public final class SnapshotFetcher {
 
     private void enterStage(@Nullable List<Long> ranges) {
         if (ranges == null) {
-            nextAt = group.clock.nanoTime() + RETRY_NANOS;
+            nextAt = group.clock().nanoTime() + RETRY_NANOS;
             return;
         }
         missing.clear();
         for (int i = 0; i < ranges.size(); i += 2) {
             missing.add(new long[] {ranges.get(i), ranges.get(i + 1)});
         }
-        nextAt = group.clock.nanoTime();
+        nextAt = group.clock().nanoTime();
         stage = missing.isEmpty() ? Stage.FILES : Stage.PAYLOADS;
     }
 
@@ -400,9 +399,9 @@ public final class SnapshotFetcher {
             long recordEnd;
             try {
                 recordEnd =
-                        group.journal.append(
+                        group.journal().append(
                                 RecordType.BODIES,
-                                group.id,
+                                group.id(),
                                 range[0],
                                 reached,
                                 0,
@@ -410,7 +409,7 @@ public final class SnapshotFetcher {
                                 false);
             } catch (JournalFullException e) {
                 // Retry until the disk has space.
-                nextAt = group.clock.nanoTime() + IDLE_TIMEOUT_NANOS / 3;
+                nextAt = group.clock().nanoTime() + IDLE_TIMEOUT_NANOS / 3;
                 return;
             }
             payloads.onBlockReceived(PayloadBlock.replayed(range[0], reached, recordEnd, block));

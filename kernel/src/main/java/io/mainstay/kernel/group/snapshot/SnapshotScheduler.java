@@ -2,8 +2,6 @@ package io.mainstay.kernel.group.snapshot;
 
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.StateMachine.FrozenState;
-import io.mainstay.kernel.group.engine.GroupApplier.SnapshotListener;
-import io.mainstay.kernel.group.engine.LocalGroup;
 import io.mainstay.kernel.group.replica.StateMachineSet;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.payload.JournalPayloadStore;
@@ -49,7 +47,7 @@ public final class SnapshotScheduler {
     /// ...or for this many intervals.
     private static final long MAX_INTERVALS = 120;
 
-    private final LocalGroup group;
+    private final SnapshotOwner group;
     private final JournalRaftLog log;
     private final StateMachineSet machines;
     private final SnapshotStore snapshots;
@@ -84,7 +82,7 @@ public final class SnapshotScheduler {
     private volatile @Nullable AsyncSnapshot asyncSnapshot;
 
     public SnapshotScheduler(
-            LocalGroup group,
+            SnapshotOwner group,
             JournalRaftLog log,
             StateMachineSet machines,
             SnapshotStore snapshots,
@@ -102,7 +100,7 @@ public final class SnapshotScheduler {
         this.listener = listener;
         this.threads = threads;
         this.wake = wake;
-        this.snapshotNanos = group.clock.nanoTime();
+        this.snapshotNanos = group.clock().nanoTime();
     }
 
     /// Called after the state machines were restored from a snapshot of the given size.
@@ -140,7 +138,7 @@ public final class SnapshotScheduler {
             int lastEpoch,
             long lastTimeMs,
             long entryBytes) {
-        if (unconfirmedSnapshot >= 0 && group.snapshotOffset >= unconfirmedSnapshot) {
+        if (unconfirmedSnapshot >= 0 && group.snapshotOffset() >= unconfirmedSnapshot) {
             unconfirmedSnapshot = -1;
             payloads.onSnapshotDurable(unconfirmedBytes);
             machines.onSnapshotDurable();
@@ -154,14 +152,14 @@ public final class SnapshotScheduler {
                 || group.isFenced()
                 || group.newerFormat() != null
                 || arePinned()
-                || next <= group.snapshotOffset
+                || next <= group.snapshotOffset()
                 || bytesSinceSnapshot == 0
                 // Do not overtake a snapshot that waits for a sync or for its manifest.
                 || (snapshotFailed || unconfirmedSnapshot >= 0)
-                        && group.clock.nanoTime() - snapshotNanos < RETRY_NANOS) {
+                        && group.clock().nanoTime() - snapshotNanos < RETRY_NANOS) {
             return false;
         }
-        Duration age = Duration.ofNanos(group.clock.nanoTime() - snapshotNanos);
+        Duration age = Duration.ofNanos(group.clock().nanoTime() - snapshotNanos);
         // A larger state is written less often, so that snapshots never cost more than the log
         // itself.
         if (bytesSinceSnapshot < Math.max(config.snapshotLogBytes(), 2 * stateBytes)
@@ -188,7 +186,7 @@ public final class SnapshotScheduler {
         retainedPayloadBytes = payloadBytesAtSnapshot;
         if (state != null) {
             asyncSnapshot = started;
-            started.start(threads, group.name, snapshots, state, wake);
+            started.start(threads, group.name(), snapshots, state, wake);
             return true;
         }
         return complete(
@@ -205,7 +203,7 @@ public final class SnapshotScheduler {
                 && (stateBytes <= CHEAP_STATE_BYTES
                         || bytesSinceSnapshot >= stateBytes / STATE_PER_LOG_BYTE
                         || retainedPayloadBytes - machines.livePayloadBytes() >= stateBytes
-                        || group.journal.isFull()
+                        || group.journal().isFull()
                         || age.dividedBy(MAX_INTERVALS).compareTo(interval) >= 0);
     }
 
@@ -219,12 +217,12 @@ public final class SnapshotScheduler {
         return !stopped
                 && !group.isFenced()
                 // A leader's snapshot that was installed meanwhile is newer.
-                && written.id.offset() > Math.max(group.snapshotOffset, log.startOffset())
+                && written.id.offset() > Math.max(group.snapshotOffset(), log.startOffset())
                 && complete(written, written::stateBytes);
     }
 
     private boolean complete(AsyncSnapshot started, StateWriter written) {
-        snapshotNanos = group.clock.nanoTime();
+        snapshotNanos = group.clock().nanoTime();
         try {
             stateBytes = written.stateBytes();
             payloads.releaseBefore(started.payloadsFrom);
@@ -235,7 +233,7 @@ public final class SnapshotScheduler {
             bytesSinceSnapshot += started.logBytes;
             LOG.warn(
                     "Raft group {}: failed to write a snapshot, retrying in 30 s: {}",
-                    group.name,
+                    group.name(),
                     e.toString());
             return false;
         } catch (RuntimeException | Error e) {
@@ -243,7 +241,7 @@ public final class SnapshotScheduler {
             return false;
         }
         snapshotFailed = false;
-        snapshotNanos = group.clock.nanoTime();
+        snapshotNanos = group.clock().nanoTime();
         unconfirmedSnapshot = started.id.offset();
         unconfirmedBytes = started.entryBytes;
         listener.onSnapshotWritten(started.id, started.timeMs);
@@ -261,8 +259,8 @@ public final class SnapshotScheduler {
     /// Whether an idle group's few entries retain segments that busier groups have filled, beyond
     /// what its payloads would retain anyway.
     private boolean retainsTooMuchJournal() {
-        long end = group.journal.end();
-        long snapshot = log.positionAfter(group.snapshotOffset - 1);
+        long end = group.journal().end();
+        long snapshot = log.positionAfter(group.snapshotOffset() - 1);
         return end - Math.max(snapshot, log.oldestPosition(end))
                 > Math.max(config.snapshotLogBytes(), payloadBytesAtSnapshot);
     }
@@ -285,13 +283,13 @@ public final class SnapshotScheduler {
 
     /// Renews the pin, because another node is still copying the files. Any thread.
     public void pinFiles() {
-        pinnedUntil = group.clock.nanoTime() + PIN_NANOS;
+        pinnedUntil = group.clock().nanoTime() + PIN_NANOS;
         pinned = true;
     }
 
     private boolean arePinned() {
         if (pinned
-                && (group.clock.nanoTime() - pinnedUntil >= 0
+                && (group.clock().nanoTime() - pinnedUntil >= 0
                         || bytesSinceSnapshot
                                 > MAX_PINNED_LOG_FACTOR * config.snapshotLogBytes())) {
             pinned = false;

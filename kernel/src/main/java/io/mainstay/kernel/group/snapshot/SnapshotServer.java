@@ -1,9 +1,8 @@
 package io.mainstay.kernel.group.snapshot;
 
+import io.mainstay.kernel.group.replica.GroupExecutor;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.kernel.group.engine.GroupApplier;
-import io.mainstay.kernel.group.engine.GroupRunner;
 import io.mainstay.kernel.group.payload.PayloadTransferRange;
 import io.mainstay.kernel.group.transport.BulkLink;
 import io.mainstay.platform.Disk;
@@ -49,11 +48,20 @@ public final class SnapshotServer implements BulkLink.Handler {
 
     static final int HEADER_BYTES = 1 + 4 + 8 + 4;
 
-    private final IntFunction<@Nullable GroupRunner> groups;
+    private final IntFunction<@Nullable Replica> groups;
     private final Threads threads;
 
+    /// A raft group with a replica on this node.
+    public interface Replica {
+
+        GroupExecutor executor();
+
+        /// Returns the current source. A rebuild replaces it, so do not keep it across threads.
+        SnapshotSource snapshotSource();
+    }
+
     /// @param groups looks up a group by id; returns null if this node has no replica
-    public SnapshotServer(IntFunction<@Nullable GroupRunner> groups, Threads threads) {
+    public SnapshotServer(IntFunction<@Nullable Replica> groups, Threads threads) {
         this.groups = groups;
         this.threads = threads;
     }
@@ -98,28 +106,28 @@ public final class SnapshotServer implements BulkLink.Handler {
     @Override
     public CompletionStage<ByteBuffer> onRequest(int node, ByteBuffer request) {
         byte type = request.get();
-        GroupRunner runner = groups.apply(request.getInt());
-        if (runner == null) {
+        Replica replica = groups.apply(request.getInt());
+        if (replica == null) {
             return failure("the raft group has no replica on this node");
         }
         OffsetAndEpoch snapshot = new OffsetAndEpoch(request.getLong(), request.getInt());
         return switch (type) {
-            case LENGTH -> readAsync(() -> length(runner.applier(), snapshot));
+            case LENGTH -> readAsync(() -> length(replica.snapshotSource(), snapshot));
             case PAYLOADS, REPAIR ->
                     payloads(
-                            runner,
+                            replica,
                             type == REPAIR,
                             request.getLong(),
                             request.getLong(),
                             request.getLong(),
                             request.getInt());
-            case FILES -> files(runner, snapshot);
+            case FILES -> files(replica, snapshot);
             case FILE -> {
                 FieldReader in = new FieldReader(request);
                 String name = in.text();
                 long from = in.number();
-                runner.applier().pinFiles();
-                yield readAsync(() -> readChunk(runner.applier(), name, from));
+                replica.snapshotSource().pinFiles();
+                yield readAsync(() -> readChunk(replica.snapshotSource(), name, from));
             }
             default -> failure("unknown snapshot request type, possibly from a later release");
         };
@@ -147,9 +155,9 @@ public final class SnapshotServer implements BulkLink.Handler {
         return response;
     }
 
-    private static ByteBuffer length(GroupApplier applier, OffsetAndEpoch snapshot)
+    private static ByteBuffer length(SnapshotSource source, OffsetAndEpoch snapshot)
             throws IOException {
-        return lengthResponse(applier.entryBytesOf(snapshot));
+        return lengthResponse(source.entryBytesOf(snapshot));
     }
 
     /// @param length negative if the snapshot is gone
@@ -160,14 +168,14 @@ public final class SnapshotServer implements BulkLink.Handler {
     }
 
     /// Lists the files on the apply thread, so that no block is written meanwhile.
-    private static CompletionStage<ByteBuffer> files(GroupRunner runner, OffsetAndEpoch snapshot) {
+    private static CompletionStage<ByteBuffer> files(Replica replica, OffsetAndEpoch snapshot) {
         CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
-        runner.group()
+        replica.executor()
                 .whenApplied(
                         -1,
                         () -> {
                             try {
-                                Map<String, Long> files = runner.applier().pinFiles(snapshot);
+                                Map<String, Long> files = replica.snapshotSource().pinFiles(snapshot);
                                 response.complete(
                                         files == null ? ByteBuffer.allocate(0) : encodeList(files));
                             } catch (IOException | RuntimeException e) {
@@ -194,24 +202,24 @@ public final class SnapshotServer implements BulkLink.Handler {
         return files;
     }
 
-    private static ByteBuffer readChunk(GroupApplier applier, String name, long from)
+    private static ByteBuffer readChunk(SnapshotSource source, String name, long from)
             throws IOException {
         ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
-        try (Disk.File file = applier.openFile(name)) {
+        try (Disk.File file = source.openFile(name)) {
             file.read(chunk, from);
         }
         return chunk.flip();
     }
 
     private CompletionStage<ByteBuffer> payloads(
-            GroupRunner runner, boolean localOnly, long from, long to, long span, int max) {
+            Replica replica, boolean localOnly, long from, long to, long span, int max) {
         CompletableFuture<PayloadTransferRange> selection = new CompletableFuture<>();
-        runner.group()
+        replica.executor()
                 .whenApplied(
                         -1,
                         () -> {
                             PayloadTransferRange range =
-                                    runner.applier().selectForTransfer(from, to, span);
+                                    replica.snapshotSource().selectForTransfer(from, to, span);
                             if (range == null) {
                                 selection.completeExceptionally(
                                         new IOException(

@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group.snapshot;
 
+import io.mainstay.kernel.group.log.SnapshotManifests;
 import io.mainstay.kernel.group.StateMachine.SnapshotSink;
 import io.mainstay.platform.Disk;
 
@@ -33,7 +34,7 @@ import java.util.zip.CRC32C;
 /// renamed into place. The state is written first, so a manifest never exists without its state.
 ///
 /// A snapshot id's offset is the first one that the snapshot does not contain.
-public final class SnapshotStore {
+public final class SnapshotStore implements SnapshotManifests {
 
     /// The id of the snapshot before the first entry.
     public static final OffsetAndEpoch INITIAL = new OffsetAndEpoch(0, 0);
@@ -105,15 +106,17 @@ public final class SnapshotStore {
         return directory + "/" + String.format("%020d-%010d", id.offset(), id.epoch()) + suffix;
     }
 
+    @Override
     public boolean has(OffsetAndEpoch id) {
         return ids.contains(id);
     }
 
+    @Override
     public Optional<OffsetAndEpoch> latest() {
         return ids.isEmpty() ? Optional.empty() : Optional.of(ids.last());
     }
 
-    /// Returns the first snapshot that does not end before `offset`.
+    @Override
     public Optional<OffsetAndEpoch> earliestFrom(long offset) {
         return ids.stream().filter(id -> id.offset() >= offset).findFirst();
     }
@@ -412,12 +415,12 @@ public final class SnapshotStore {
         }
     }
 
-    /// Returns the manifest writer for a locally taken snapshot, whose state is already written.
+    @Override
     public RawSnapshotWriter writer(OffsetAndEpoch id) {
         return new ManifestWriter(id);
     }
 
-    /// Returns the writer for a snapshot that the leader sends.
+    @Override
     public RawSnapshotWriter receiver(OffsetAndEpoch id) {
         String state = name(id, STATE);
         return new SnapshotTransfer.Receiver(
@@ -437,6 +440,7 @@ public final class SnapshotStore {
         ids.add(id);
     }
 
+    @Override
     public Optional<RawSnapshotReader> reader(OffsetAndEpoch id) {
         if (!ids.contains(id)) {
             return Optional.empty();

@@ -1,0 +1,18 @@
+package io.mainstay.kernel.group.payload;
+
+
+
+/// The result of examining the oldest records that hold payloads.
+public sealed interface RelocationStep {
+    RelocationStep NOT_NOW = new NotNow();
+    RelocationStep RELEASED = new Released();
+
+    /// Nothing can be done yet.
+    record NotNow() implements RelocationStep {}
+
+    /// The records had no live payloads and were released.
+    record Released() implements RelocationStep {}
+
+    record Copy(PayloadRelocation relocation) implements RelocationStep {}
+}
+

@@ -1,0 +1,13 @@
+package io.mainstay.kernel.group.snapshot;
+
+import io.mainstay.kernel.group.replica.GroupFence;
+import io.mainstay.kernel.group.replica.GroupExecutor;
+import io.mainstay.kernel.group.replica.GroupContext;
+
+
+/// The replica for which snapshots are taken or fetched. Any thread.
+public interface SnapshotOwner extends GroupContext, GroupExecutor, GroupFence {
+
+    /// Returns the first offset that the replica's latest durable snapshot does not contain.
+    long snapshotOffset();
+}
