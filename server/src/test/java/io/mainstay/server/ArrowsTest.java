@@ -39,8 +39,12 @@ class ArrowsTest {
                     Map.entry("platform.Disk", "planted.kernel.journal.Log log;"),
                     Map.entry("kernel.journal.Log", "planted.kernel.group.Raft raft;"),
                     Map.entry("kernel.group.Raft", "planted.stock.api.Stock stock;"),
-                    Map.entry("kernel.group.engine.Engine", "planted.kernel.group.payload.Payloads payloads;"),
-Map.entry("kernel.group.payload.Payloads", "planted.kernel.group.engine.Engine engine;"),
+                    Map.entry(
+                            "kernel.group.engine.Engine",
+                            "planted.kernel.group.payload.Payloads payloads;"),
+                    Map.entry(
+                            "kernel.group.payload.Payloads",
+                            "planted.kernel.group.engine.Engine engine;"),
                     Map.entry(
                             "stock.api.Stock",
                             "planted.head.soap.Soap head; planted.kernel.group.engine.Engine engine;"),

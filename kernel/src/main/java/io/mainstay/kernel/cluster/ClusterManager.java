@@ -1,7 +1,8 @@
 package io.mainstay.kernel.cluster;
 
+import static io.mainstay.kernel.cluster.MemberCommandSubmitter.requireSuccess;
+
 import io.mainstay.common.Check;
-import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.peer.CallKind;
@@ -18,7 +19,6 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -26,7 +26,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -60,6 +59,7 @@ public final class ClusterManager implements AutoCloseable {
     private final boolean peersEnabled;
     private final BootstrapEndpoint bootstrapEndpoint = new BootstrapEndpoint(machine);
     private final NodeKeyManager keys;
+    private final CaManager caManager;
     private volatile String zone = "";
     private LeaderFitness fitness = LeaderFitness.ALL;
     private PeerAddressBook addressBook;
@@ -72,7 +72,6 @@ public final class ClusterManager implements AutoCloseable {
     private final CompletableFuture<String> removed = new CompletableFuture<>();
     private volatile SortedMap<String, String> clients = new TreeMap<>();
     private final AtomicBoolean seedJoinsEnabled = new AtomicBoolean();
-    private final AtomicBoolean rotatingCa = new AtomicBoolean();
 
     private ClusterManager(
             Platform platform,
@@ -87,6 +86,7 @@ public final class ClusterManager implements AutoCloseable {
         this.addressBook = addressBook;
         this.link = new TcpPeerLink(platform.threads());
         this.keys = new NodeKeyManager(platform, link, bootstrapEndpoint);
+        this.caManager = new CaManager(machine, keys, link.calls(), this::commands, this::runAsync);
         CaRotation.serve(link.calls(), keys);
         link.joinCalls()
                 .serve(
@@ -308,7 +308,7 @@ public final class ClusterManager implements AutoCloseable {
         keys.renew(machine.members(), opened);
         if (reconciler != null) {
             reconciler.reconcile();
-            rotateCaIfExpiring(opened);
+            caManager.rotateIfExpiring(opened);
             enableSeedJoins(opened);
         }
     }
@@ -359,7 +359,8 @@ public final class ClusterManager implements AutoCloseable {
         if (seedNodes == null || seedJoinsEnabled.getAndSet(true)) {
             return;
         }
-        ensureCa(opened)
+        caManager
+                .ensureCa(opened, () -> listen(address()))
                 .thenCompose(ca -> requireSuccess(publishOwnMember(address())))
                 .whenComplete(
                         (result, failure) -> {
@@ -447,7 +448,8 @@ public final class ClusterManager implements AutoCloseable {
             String address = prepareOwnAddress(own);
             RaftGroups opened = Check.present(groups, "raft groups are not open");
             long expiryMs = opened.meta().timeMs() + TOKEN_TTL.toMillis();
-            return ensureCa(opened)
+            return caManager
+                    .ensureCa(opened, () -> listen(address()))
                     .thenCompose(
                             ca ->
                                     requireSuccess(publishOwnMember(address))
@@ -483,56 +485,6 @@ public final class ClusterManager implements AutoCloseable {
             addressBook = fresh;
         }
         return addressBook.own();
-    }
-
-    /// Returns the cluster CA, which is created with the first invitation.
-    private CompletableFuture<ClusterCa> ensureCa(RaftGroups opened) {
-        byte[] known = machine.members().authority();
-        CompletableFuture<?> caStored;
-        try {
-            caStored =
-                    known != null
-                            ? CompletableFuture.completedFuture(null)
-                            : requireSuccess(
-                                    commands()
-                                            .submit(
-                                                    new MemberCommand.InitCa(
-                                                            ClusterCa.create(
-                                                                            opened.clusterId(),
-                                                                            keys.now())
-                                                                    .encode())));
-        } catch (GeneralSecurityException e) {
-            return CompletableFuture.failedFuture(
-                    new IOException("Cannot create a certificate: " + e.getMessage(), e));
-        }
-        return caStored.thenApplyAsync(
-                ignored -> {
-                    try {
-                        ClusterCa ca =
-                                ClusterCa.decode(
-                                        Check.present(
-                                                machine.members().authority(), "no cluster CA"));
-                        keys.ensureCertificate(ca, opened);
-                        listen(address());
-                        return ca;
-                    } catch (GeneralSecurityException | IOException e) {
-                        throw new CompletionException(e);
-                    }
-                },
-                this::runAsync);
-    }
-
-    /// Turns a rejection into a failed future that carries its reason.
-    private static CompletableFuture<ClusterMember> requireSuccess(
-            CompletableFuture<MemberOutcome> outcome) {
-        return outcome.thenCompose(
-                result ->
-                        switch (result) {
-                            case MemberOutcome.Done(ClusterMember member) ->
-                                    CompletableFuture.completedFuture(member);
-                            case MemberOutcome.Rejected(String reason) ->
-                                    CompletableFuture.failedFuture(new IOException(reason));
-                        });
     }
 
     /// Removes a node from the cluster.
@@ -583,27 +535,7 @@ public final class ClusterManager implements AutoCloseable {
     /// carries a user-facing message, and a retry resumes the rotation.
     public CompletableFuture<Void> rotateCa() {
         RaftGroups opened = Check.present(groups, "raft groups are not open");
-        return new CaRotation(opened, machine, commands(), link.calls(), keys::now)
-                .runOn(this::runAsync);
-    }
-
-    /// Rotates the CA before it expires, decades after bootstrap. Only the leader of `meta` does
-    /// this.
-    private void rotateCaIfExpiring(RaftGroups opened) {
-        if (opened.meta().status().role() == RaftGroup.Role.LEADER
-                && keys.isCaExpiring()
-                && !rotatingCa.getAndSet(true)) {
-            rotateCa()
-                    .whenComplete(
-                            (done, failure) -> {
-                                rotatingCa.set(false);
-                                if (failure != null) {
-                                    LOG.warn(
-                                            "The cluster CA expires soon and could not be rotated: {}",
-                                            failure.toString());
-                                }
-                            });
-        }
+        return caManager.rotate(opened);
     }
 
     /// Removes all other members, which belong to this node's previous cluster. If they return,

@@ -5,6 +5,7 @@ import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
 /// Proposes [MemberCommand]s to the `meta` raft group.
@@ -42,5 +43,18 @@ final class MemberCommandSubmitter {
         batcher.submit(
                 MemberCommand.level(command), MemberCommand.encode(command), true, done::complete);
         return done;
+    }
+
+    /// Turns a rejection into a failed future that carries its reason.
+    static CompletableFuture<ClusterMember> requireSuccess(
+            CompletableFuture<MemberOutcome> outcome) {
+        return outcome.thenCompose(
+                result ->
+                        switch (result) {
+                            case MemberOutcome.Done(ClusterMember member) ->
+                                    CompletableFuture.completedFuture(member);
+                            case MemberOutcome.Rejected(String reason) ->
+                                    CompletableFuture.failedFuture(new IOException(reason));
+                        });
     }
 }

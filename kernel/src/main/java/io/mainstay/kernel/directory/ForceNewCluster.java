@@ -2,10 +2,10 @@ package io.mainstay.kernel.directory;
 
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.GroupInfo;
+import io.mainstay.kernel.group.engine.GroupStorage;
 import io.mainstay.kernel.group.engine.GroupWiring;
 import io.mainstay.kernel.group.engine.InitialVoters;
 import io.mainstay.kernel.group.log.BatchRef;
-import io.mainstay.kernel.group.engine.GroupStorage;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.log.LogEntryCodec;
 import io.mainstay.kernel.group.log.ReplayDispatcher;

@@ -1,8 +1,8 @@
 package io.mainstay.kernel.group;
 
 import io.mainstay.common.Check;
-import io.mainstay.kernel.group.log.LogEntryCodec;
 import io.mainstay.kernel.group.log.LargePayload;
+import io.mainstay.kernel.group.log.LogEntryCodec;
 import io.mainstay.kernel.group.transport.RaftFrame;
 
 import org.jspecify.annotations.Nullable;

@@ -25,7 +25,7 @@ final class GroupRecordScan {
     }
 
     private boolean matches(Header header) {
-        return SegmentedJournal.isGroupRecord(header.type()) && filter.test(header);
+        return isGroupRecord(header.type()) && filter.test(header);
     }
 
     /// Returns the position of the first durable record that is unreadable, or -1 if there is none.
@@ -61,10 +61,10 @@ final class GroupRecordScan {
                                     @Override
                                     public boolean onCorruptRecord(
                                             Header header, int endInSegment, ByteBuffer payload) {
-                                        return SegmentedJournal.isGroupRecord(header.type())
+                                        return isGroupRecord(header.type())
                                                 && base + endInSegment <= to
                                                 && (!matches(header)
-                                                        || SegmentedJournal.skipCorrupt(
+                                                        || skipCorrupt(
                                                                 replay,
                                                                 header,
                                                                 base + endInSegment,
@@ -72,5 +72,25 @@ final class GroupRecordScan {
                                     }
                                 });
         return reachedSegmentEnd || base + scanEnd >= to ? -1 : base + scanEnd;
+    }
+
+    static boolean skipCorrupt(
+            Journal.ReplayHandler replay, Header header, long recordEnd, ByteBuffer payload) {
+        return isGroupRecord(header.type())
+                && replay.onCorruptRecord(
+                        header.type(),
+                        header.group(),
+                        header.baseOffset(),
+                        header.lastOffset(),
+                        header.epoch(),
+                        recordEnd,
+                        payload);
+    }
+
+    static boolean isGroupRecord(RecordType type) {
+        return switch (type) {
+            case BATCH, TRUNCATE, START_AT, RESET_TO_SNAPSHOT, ELECTION_STATE, BODIES -> true;
+            case SYNC_MARK, CLEAN_STOP, SEGMENT_END -> false;
+        };
     }
 }

@@ -11,8 +11,6 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
@@ -60,8 +58,8 @@ public final class SegmentedJournal implements Journal {
     private final int segmentBytes;
     private final ConcurrentSkipListMap<Long, Segment> segments = new ConcurrentSkipListMap<>();
     private final SpareSegmentPool spares;
-    private final Map<Integer, Long> firstNeededByGroup = new HashMap<>();
-    private final Map<Integer, Long> lastEndByGroup = new HashMap<>();
+    private final JournalReader reader;
+    private final RetentionTracker retention = new RetentionTracker();
     private final ByteBuffer staging = ByteBuffer.allocateDirect(STAGING_BYTES);
 
     private boolean replayed;
@@ -94,6 +92,7 @@ public final class SegmentedJournal implements Journal {
         this.platform = platform;
         this.disk = platform.disk();
         this.segmentBytes = segmentBytes;
+        this.reader = new JournalReader(disk, segmentBytes, segments);
         this.spares =
                 new SpareSegmentPool(disk, platform.clock(), segmentBytes, config.watermarkBytes());
     }
@@ -136,7 +135,9 @@ public final class SegmentedJournal implements Journal {
                             @Override
                             public boolean onCorruptRecord(
                                     Header header, long recordEnd, ByteBuffer payload) {
-                                boolean skipped = skipCorrupt(replay, header, recordEnd, payload);
+                                boolean skipped =
+                                        GroupRecordScan.skipCorrupt(
+                                                replay, header, recordEnd, payload);
                                 if (skipped) {
                                     track(header, recordEnd);
                                 }
@@ -176,7 +177,7 @@ public final class SegmentedJournal implements Journal {
 
     @Override
     public long firstNeededPosition(int group) {
-        return firstNeededByGroup.getOrDefault(group, end);
+        return retention.firstNeededPosition(group, end);
     }
 
     @Override
@@ -192,46 +193,16 @@ public final class SegmentedJournal implements Journal {
     private void scan(long from, long to, Predicate<Header> filter, ReplayHandler replay)
             throws IOException {
         Check.that(to <= synced, "replay to position %d exceeds synced position %d", to, synced);
-        for (Segment segment :
-                segments.tailMap(from / segmentBytes, true)
-                        .headMap(to / segmentBytes, true)
-                        .values()) {
-            GroupRecordScan scan = new GroupRecordScan(segment, segmentBytes, filter, to);
-            long endPosition = scan.run(replay);
-            if (endPosition >= 0) {
-                throw JournalFiles.corruptSegment(
-                        disk, segment.name(), (int) (endPosition % segmentBytes), endPosition, to);
-            }
-        }
+        reader.scan(from, to, filter, replay);
     }
 
     private void track(Header header, long recordEnd) {
         records++;
-        if (isGroupRecord(header.type())) {
-            firstNeededByGroup.putIfAbsent(
+        if (GroupRecordScan.isGroupRecord(header.type())) {
+            retention.onRecordStart(
                     header.group(), recordEnd - RecordFormat.recordBytes(header.payloadBytes()));
-            lastEndByGroup.put(header.group(), recordEnd);
+            retention.onRecordEnd(header.group(), recordEnd);
         }
-    }
-
-    static boolean skipCorrupt(
-            ReplayHandler replay, Header header, long recordEnd, ByteBuffer payload) {
-        return isGroupRecord(header.type())
-                && replay.onCorruptRecord(
-                        header.type(),
-                        header.group(),
-                        header.baseOffset(),
-                        header.lastOffset(),
-                        header.epoch(),
-                        recordEnd,
-                        payload);
-    }
-
-    static boolean isGroupRecord(RecordType type) {
-        return switch (type) {
-            case BATCH, TRUNCATE, START_AT, RESET_TO_SNAPSHOT, ELECTION_STATE, BODIES -> true;
-            case SYNC_MARK, CLEAN_STOP, SEGMENT_END -> false;
-        };
     }
 
     /// Starts a segment and returns the position of its first record.
@@ -279,9 +250,9 @@ public final class SegmentedJournal implements Journal {
             if (!commitBlockOpen) {
                 openCommitBlock();
             }
-            firstNeededByGroup.putIfAbsent(group, end);
+            retention.onRecordStart(group, end);
             long recordEnd = write(type, group, baseOffset, lastOffset, epoch, payload);
-            lastEndByGroup.put(group, recordEnd);
+            retention.onRecordEnd(group, recordEnd);
             return recordEnd;
         } catch (IOException e) {
             throw fail("write to", e);
@@ -472,47 +443,14 @@ public final class SegmentedJournal implements Journal {
 
     @Override
     public void read(long recordEnd, ByteBuffer target) throws IOException {
-        int bytes = target.remaining();
-        int recordBytes = RecordFormat.recordBytes(bytes);
-        long start = recordEnd - recordBytes;
         Check.that(recordEnd <= written, "read of position %d before it was written", recordEnd);
-        Segment segment = segments.get(start / segmentBytes);
-        if (segment == null) {
-            throw new CorruptJournalException(
-                    "Journal position " + start + " is in a segment that no longer exists");
-        }
-        ByteBuffer headerBytes = ByteBuffer.allocate(RecordFormat.HEADER_BYTES);
-        int at = (int) (start % segmentBytes);
-        segment.file().read(headerBytes, at);
-        Header header =
-                RecordFormat.readHeader(headerBytes.flip(), segment.salt(), segment.sequence(), at);
-        int payloadAt = target.position();
-        if (header != null && header.payloadBytes() == bytes) {
-            segment.file().read(target, at + RecordFormat.HEADER_BYTES);
-            ByteBuffer payload = target.slice(payloadAt, bytes);
-            if (!target.hasRemaining() && RecordFormat.payloadCrc(payload) == header.payloadCrc()) {
-                return;
-            }
-        }
-        throw new CorruptJournalException(
-                "Journal segment "
-                        + disk.describe(segment.name())
-                        + " is corrupt at bytes "
-                        + at
-                        + " to "
-                        + (at + recordBytes)
-                        + " (position "
-                        + start
-                        + "): the data differs from what was written");
+        reader.read(recordEnd, target);
     }
 
     @Override
     public @Nullable UncheckedRange payloadRange(
             long recordEnd, int payloadBytes, int from, int bytes) {
-        long start = recordEnd - RecordFormat.recordBytes(payloadBytes);
-        Segment segment = segments.get(start / segmentBytes);
-        long at = start % segmentBytes + RecordFormat.HEADER_BYTES + from;
-        return segment == null ? null : new SegmentRange(segments, segment, at, bytes);
+        return reader.payloadRange(recordEnd, payloadBytes, from, bytes);
     }
 
     @Override
@@ -520,13 +458,8 @@ public final class SegmentedJournal implements Journal {
         if (failed) {
             return;
         }
-        firstNeededByGroup.merge(released, position, Math::max);
-        long keep = Math.min(end, synced);
-        for (var group : firstNeededByGroup.entrySet()) {
-            boolean needsNothing =
-                    group.getValue() >= lastEndByGroup.getOrDefault(group.getKey(), Long.MAX_VALUE);
-            keep = needsNothing ? keep : Math.min(keep, group.getValue());
-        }
+        retention.release(released, position);
+        long keep = retention.oldestNeededPosition(Math.min(end, synced));
         oldestNeededSegment = Math.max(oldestNeededSegment, keep / segmentBytes);
         try {
             recycle();

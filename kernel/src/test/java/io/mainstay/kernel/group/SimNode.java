@@ -1,9 +1,9 @@
 package io.mainstay.kernel.group;
 
-import io.mainstay.kernel.group.engine.Fence;
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.engine.EngineAccess;
 import io.mainstay.kernel.group.engine.EngineTimeouts;
+import io.mainstay.kernel.group.engine.Fence;
 import io.mainstay.kernel.group.engine.GroupClock;
 import io.mainstay.kernel.group.engine.GroupEngine;
 import io.mainstay.kernel.group.engine.GroupWiring;

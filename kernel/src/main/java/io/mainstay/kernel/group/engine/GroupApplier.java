@@ -1,11 +1,5 @@
 package io.mainstay.kernel.group.engine;
 
-import io.mainstay.kernel.group.snapshot.SnapshotSource;
-import io.mainstay.kernel.group.snapshot.SnapshotListener;
-import io.mainstay.kernel.group.payload.RelocationStep;
-import io.mainstay.kernel.group.payload.RelocationSource;
-import io.mainstay.kernel.group.proposal.OutcomeListener;
-import io.mainstay.kernel.group.replica.StateMachineSet;
 import io.mainstay.kernel.group.NewerFormatException;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroupsConfig;
@@ -17,8 +11,14 @@ import io.mainstay.kernel.group.payload.LivePayloads;
 import io.mainstay.kernel.group.payload.PayloadRecord;
 import io.mainstay.kernel.group.payload.PayloadRelocation;
 import io.mainstay.kernel.group.payload.PayloadTransferRange;
+import io.mainstay.kernel.group.payload.RelocationSource;
+import io.mainstay.kernel.group.payload.RelocationStep;
+import io.mainstay.kernel.group.proposal.OutcomeListener;
 import io.mainstay.kernel.group.proposal.PendingProposals.Pending;
+import io.mainstay.kernel.group.replica.StateMachineSet;
+import io.mainstay.kernel.group.snapshot.SnapshotListener;
 import io.mainstay.kernel.group.snapshot.SnapshotScheduler;
+import io.mainstay.kernel.group.snapshot.SnapshotSource;
 import io.mainstay.kernel.group.snapshot.SnapshotStore;
 import io.mainstay.platform.Disk;
 import io.mainstay.platform.Threads;
@@ -467,7 +467,6 @@ public final class GroupApplier implements RelocationSource, SnapshotSource {
         return LivePayloads.of(from, to, machines, group.largeCommands());
     }
 
-
     @Override
     public long entryBytesOf(OffsetAndEpoch snapshot) throws IOException {
         return snapshots.has(snapshot) ? snapshots.entryBytes(snapshot) : -1;
@@ -545,5 +544,4 @@ public final class GroupApplier implements RelocationSource, SnapshotSource {
             }
         }
     }
-
 }

@@ -7,8 +7,8 @@ import io.mainstay.kernel.group.ProposalOutcome.Reason;
 import io.mainstay.kernel.group.log.BatchMemoryPool;
 import io.mainstay.kernel.group.log.JournalStateStore;
 import io.mainstay.kernel.group.log.LargeCommandWriter;
-import io.mainstay.kernel.group.proposal.EarlyAckQueue;
 import io.mainstay.kernel.group.log.LargePayload;
+import io.mainstay.kernel.group.proposal.EarlyAckQueue;
 import io.mainstay.kernel.group.proposal.ProposalAdmission;
 import io.mainstay.kernel.group.snapshot.SnapshotStore;
 import io.mainstay.kernel.group.transport.RaftFrame;
@@ -346,7 +346,8 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         } catch (NotLeaderException e) {
             String message = ProposalAdmission.notLeaderMessage(group);
             for (Proposal proposal : accepted) {
-                group.proposals.complete(proposal, new ProposalOutcome.Rejected(Reason.NOT_LEADER, message));
+                group.proposals.complete(
+                        proposal, new ProposalOutcome.Rejected(Reason.NOT_LEADER, message));
             }
             return;
         } catch (RuntimeException e) {
@@ -548,7 +549,9 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         if (previousTerm >= 0 && !(isLeader && change.epoch() == previousTerm)) {
             // This also applies if this replica immediately wins a later term.
             group.leaderTerm = -1;
-            group.proposals.pending().failAll("leadership of raft group " + group.name + " was lost");
+            group.proposals
+                    .pending()
+                    .failAll("leadership of raft group " + group.name + " was lost");
             group.whenApplied(-1, () -> group.leadership.notifyLost(previousTerm), reason -> {});
         }
         if (isLeader && change.epoch() != previousTerm) {

@@ -1,28 +1,29 @@
 package io.mainstay.kernel.group.engine;
-import io.mainstay.kernel.group.snapshot.SnapshotServer;
-import io.mainstay.kernel.group.snapshot.SnapshotListener;
-import java.util.Map;
-import java.nio.ByteBuffer;
-import org.apache.kafka.raft.KafkaRaftClient;
-import org.apache.kafka.common.metrics.Metrics;
-import io.mainstay.kernel.group.transport.HoldRules;
-import io.mainstay.kernel.group.snapshot.SnapshotFetcher;
-import io.mainstay.kernel.group.proposal.ForwardedProposalHandler;
-import io.mainstay.kernel.group.log.BatchMemoryPool;
-import io.mainstay.kernel.group.log.JournalRaftLog;
 
-import io.mainstay.kernel.group.replica.StateMachineSet;
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.GroupCommit;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.RaftGroupsConfig;
+import io.mainstay.kernel.group.log.BatchMemoryPool;
+import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.payload.PayloadCache;
 import io.mainstay.kernel.group.payload.PayloadRepair;
+import io.mainstay.kernel.group.proposal.ForwardedProposalHandler;
+import io.mainstay.kernel.group.replica.StateMachineSet;
+import io.mainstay.kernel.group.snapshot.SnapshotFetcher;
+import io.mainstay.kernel.group.snapshot.SnapshotListener;
+import io.mainstay.kernel.group.snapshot.SnapshotServer;
+import io.mainstay.kernel.group.transport.HoldRules;
 import io.mainstay.kernel.group.transport.RaftOutbox;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Platform;
 
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.raft.KafkaRaftClient;
+
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Creates the components of this node's raft groups, at startup and again in a rebuild.
@@ -96,7 +97,8 @@ public record GroupFactory(
                 .setRepair(
                         new PayloadRepair(
                                 storage.id(),
-                                wiring.link(), SnapshotServer::repairRequest,
+                                wiring.link(),
+                                SnapshotServer::repairRequest,
                                 () ->
                                         group.status().voters().stream()
                                                 .filter(node -> node != identity.nodeId())
@@ -149,21 +151,22 @@ public record GroupFactory(
                         platform.random());
         channel.attach(client);
         queue.setDropFilter(message -> EngineAccess.isFromFormerVoter(message, client));
-        storage.log().setControlRecordListener(
-                new JournalRaftLog.ControlRecordListener() {
-                    @Override
-                    public void onTruncated(long end) {
-                        EngineAccess.rewindControlRecords(client, end);
-                        if (end < 0) {
-                            group.proposals.forwarder().onSnapshotInstalled();
-                        }
-                    }
+        storage.log()
+                .setControlRecordListener(
+                        new JournalRaftLog.ControlRecordListener() {
+                            @Override
+                            public void onTruncated(long end) {
+                                EngineAccess.rewindControlRecords(client, end);
+                                if (end < 0) {
+                                    group.proposals.forwarder().onSnapshotInstalled();
+                                }
+                            }
 
-                    @Override
-                    public void onDataAppended(long from, long to) {
-                        EngineAccess.skipControlRecords(client, from, to);
-                    }
-                });
+                            @Override
+                            public void onDataAppended(long from, long to) {
+                                EngineAccess.skipControlRecords(client, from, to);
+                            }
+                        });
         client.initialize(Map.of(), storage.store(), new Metrics(), ignored -> {});
         ReadIndex reads =
                 new ReadIndex(
@@ -196,5 +199,4 @@ public record GroupFactory(
         client.register(engine);
         return engine;
     }
-
 }

@@ -1,8 +1,8 @@
 package io.mainstay.kernel.group.engine;
 
-import io.mainstay.kernel.group.snapshot.SnapshotListener;
-import io.mainstay.kernel.group.replica.StateMachineSet;
 import io.mainstay.common.Check;
+import io.mainstay.kernel.group.replica.StateMachineSet;
+import io.mainstay.kernel.group.snapshot.SnapshotListener;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.Journal.CorruptJournalException;
 import io.mainstay.kernel.journal.RecordType;
@@ -166,7 +166,7 @@ public final class GroupRebuilder {
 
     private void abort() {
         state = State.ABORTED;
-        group.abortRebuild();
+        group.fenceState.abortRebuild();
     }
 
     private void abort(String reason) {
@@ -259,7 +259,7 @@ public final class GroupRebuilder {
             storage.log().onReplayFinished();
             group.resetStorage(storage.log(), storage.payloads());
             GroupEngine engine = factory.newEngine(group, storage);
-            if (group.journal.hasFailed() || !group.unfence()) {
+            if (group.journal.hasFailed() || !group.fenceState.unfence()) {
                 abort();
                 return;
             }
@@ -287,7 +287,7 @@ public final class GroupRebuilder {
             return;
         }
         LOG.error("Raft group {} could not be rebuilt", group.name, e);
-        group.onRebuildFailed(e);
+        group.fenceState.onRebuildFailed(e);
         if (e instanceof CorruptJournalException) {
             abort(
                     e.getMessage()

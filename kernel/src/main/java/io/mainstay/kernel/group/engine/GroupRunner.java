@@ -1,9 +1,9 @@
 package io.mainstay.kernel.group.engine;
 
-import io.mainstay.kernel.group.snapshot.SnapshotSource;
-import io.mainstay.kernel.group.snapshot.SnapshotServer;
-import io.mainstay.kernel.group.replica.GroupExecutor;
 import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.replica.GroupExecutor;
+import io.mainstay.kernel.group.snapshot.SnapshotServer;
+import io.mainstay.kernel.group.snapshot.SnapshotSource;
 
 import java.util.concurrent.TimeUnit;
 

@@ -1,10 +1,10 @@
 package io.mainstay.kernel.group.engine;
 
-import io.mainstay.kernel.group.log.JournalStateStore;
-import io.mainstay.kernel.group.log.JournalRaftLog;
-import io.mainstay.kernel.group.log.EntrySerde;
-import io.mainstay.kernel.group.log.BatchLayoutCheck;
 import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.log.BatchLayoutCheck;
+import io.mainstay.kernel.group.log.EntrySerde;
+import io.mainstay.kernel.group.log.JournalRaftLog;
+import io.mainstay.kernel.group.log.JournalStateStore;
 import io.mainstay.kernel.group.payload.JournalPayloadStore;
 import io.mainstay.kernel.group.payload.PayloadCache;
 import io.mainstay.kernel.group.snapshot.SnapshotStore;
@@ -152,5 +152,4 @@ public record GroupStorage(
             writer.freeze();
         }
     }
-
 }

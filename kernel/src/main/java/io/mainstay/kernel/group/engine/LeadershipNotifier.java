@@ -1,4 +1,5 @@
 package io.mainstay.kernel.group.engine;
+
 import io.mainstay.kernel.group.RaftGroup.LeadershipListener;
 
 import java.util.List;
@@ -58,5 +59,4 @@ final class LeadershipNotifier {
                                     () -> listener.onLeadershipLost(ledTerm)));
         }
     }
-
 }

@@ -1,9 +1,5 @@
 package io.mainstay.kernel.group.engine;
 
-import io.mainstay.kernel.group.snapshot.SnapshotOwner;
-import io.mainstay.kernel.group.proposal.ProposalTarget;
-import io.mainstay.kernel.group.proposal.ProposalQueue;
-import io.mainstay.kernel.group.payload.PayloadOwner;
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.FollowerAcks;
@@ -23,6 +19,10 @@ import io.mainstay.kernel.group.ReplicaProgress;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.payload.ChunkJoiningPayloadStore;
 import io.mainstay.kernel.group.payload.JournalPayloadStore;
+import io.mainstay.kernel.group.payload.PayloadOwner;
+import io.mainstay.kernel.group.proposal.ProposalQueue;
+import io.mainstay.kernel.group.proposal.ProposalTarget;
+import io.mainstay.kernel.group.snapshot.SnapshotOwner;
 import io.mainstay.kernel.group.transport.HoldRules;
 import io.mainstay.kernel.group.transport.RaftOutbox;
 import io.mainstay.kernel.journal.Journal;
@@ -49,35 +49,36 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalGroup.class);
 
-    public final GroupInfo info;
-    public final int id;
-    public final String name;
-    public final int nodeId;
-    public final Journal journal;
-    public final Clock clock;
+    final GroupInfo info;
+    final int id;
+    final String name;
+    final int nodeId;
+    final Journal journal;
+    final Clock clock;
     final GroupClock time;
     final Queue<ReadIndex.Read> readRequests = new ConcurrentLinkedQueue<>();
     final Queue<Runnable> driverTasks = new ConcurrentLinkedQueue<>();
     public final ProposalQueue proposals;
     final LeadershipNotifier leadership = new LeadershipNotifier(this);
+    final FenceState fenceState = new FenceState(this);
     final long snapshotLogBytes;
     private final RaftOutbox outbox;
-    public final HoldRules rules;
+    final HoldRules rules;
     private final GroupCommit commit;
     private final WorkSignal driverSignal;
     private final WorkSignal applySignal;
 
     /// Set when the engine is created; replaced by a rebuild.
-    public volatile @Nullable ReadIndex reads;
+    volatile @Nullable ReadIndex reads;
 
     /// Replaced by a rebuild, on the driver thread.
-    public volatile JournalRaftLog log;
+    volatile JournalRaftLog log;
 
     /// Replaced by a rebuild, on the driver thread.
-    public volatile JournalPayloadStore payloads;
+    volatile JournalPayloadStore payloads;
 
     /// The term that this replica leads, or -1. Written by the driver.
-    public volatile int leaderTerm = -1;
+    volatile int leaderTerm = -1;
 
     volatile boolean hasLiveLeader;
 
@@ -87,27 +88,22 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     /// Whether an event occurred since the group's last driver iteration, see [GroupRunner#isIdle].
     volatile boolean active = true;
 
-
     /// Whether this replica is the only voter. Written by the driver, with some delay.
-    public volatile boolean soleVoter = true;
+    volatile boolean soleVoter = true;
 
-
-    public volatile int term;
-    public volatile int leader = -1;
-    public volatile boolean stopping;
-    private volatile @Nullable Fence fence;
-    private volatile boolean rebuildAborted;
+    volatile int term;
+    volatile int leader = -1;
+    volatile boolean stopping;
 
     /// Set if the log has an intact entry in a format that this release cannot apply.
     private volatile @Nullable NewerFormatException newerFormat;
 
     /// See [RaftGroups#limitFormatLevel].
-    public volatile IntSupplier maxFormatLevel = () -> FormatLevel.NEWEST;
+    private volatile IntSupplier maxFormatLevel = () -> FormatLevel.NEWEST;
 
     private volatile boolean closed;
     volatile long applied = -1;
-    public volatile long snapshotOffset;
-
+    volatile long snapshotOffset;
 
     /// The last offset that the views include. After a rebuild the state machines lag behind it for
     /// a while.
@@ -115,15 +111,13 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
 
     /// The time of the last fetch by node, only for replicas whose log reaches this replica's
     /// snapshot. Written by the driver.
-    public final Map<Integer, Long> fetchedAt = new ConcurrentHashMap<>();
+    final Map<Integer, Long> fetchedAt = new ConcurrentHashMap<>();
 
-    public final FollowerAcks acks = new FollowerAcks();
+    final FollowerAcks acks = new FollowerAcks();
 
     /// Set when payloads were released and the driver has not yet released their journal records.
     final AtomicBoolean payloadsReleased = new AtomicBoolean();
 
-    /// Number of rebuilds of the group. Written by the driver.
-    public volatile long rebuilds;
 
     private final PayloadStore payloadStore;
     private final LargeCommands largeCommands;
@@ -276,7 +270,6 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
         proposals.propose(proposal, true);
     }
 
-
     @Override
     public void submit(Proposal proposal, boolean freeing) {
         Check.that(
@@ -299,8 +292,6 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     public GroupCommit groupCommit() {
         return commit;
     }
-
-
 
     @Override
     public void awaitReadable(Runnable ready, Consumer<ProposalOutcome> failed) {
@@ -376,8 +367,6 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
         applyTasks.failAll(reason);
     }
 
-
-
     @Override
     public void runCallback(String description, Runnable callback) {
         try {
@@ -437,7 +426,7 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
                 snapshotOffset,
                 current.startOffset(),
                 proposals.pendingBytes(),
-                rebuilds,
+                rebuilds(),
                 current.appendedBytes());
     }
 
@@ -452,58 +441,28 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     /// @param description the activity that failed, for the log
     /// @param failedOffset the offset of the entry that could not be applied, or -1
     void fence(String description, Throwable cause, long failedOffset) {
-        fence(new Fence(description, cause, failedOffset, false));
+        fenceState.fence(new Fence(description, cause, failedOffset, false));
     }
 
     @Override
     public void fence(String description, Throwable cause) {
-        fence(new Fence(description, cause, -1, false));
+        fenceState.fence(new Fence(description, cause, -1, false));
     }
 
     /// Takes the group out of service until the node is restarted.
     void fencePermanently(String description, Throwable cause) {
-        fence(new Fence(description, cause, -1, true));
+        fenceState.fence(new Fence(description, cause, -1, true));
     }
 
-    private void fence(Fence requested) {
-        synchronized (this) {
-            Fence before = fence;
-            if (before != null && (before.permanent() || !requested.permanent())) {
-                return;
-            }
-            fence = requested;
-            leaderTerm = -1;
-        }
-        if (requested.permanent() || journal.hasFailed()) {
-            LOG.error(
-                    "Raft group {} is fenced until the node is restarted, after a failure in {}: {}",
-                    name,
-                    requested.activity(),
-                    requested.cause().toString());
-        } else {
-            LOG.error(
-                    "Raft group {} is fenced after a failure in {}; the other groups keep running",
-                    name,
-                    requested.activity(),
-                    requested.cause());
-        }
-        proposals.failAll("raft group " + name + " was fenced: " + requested.cause());
-        if (requested.permanent()) {
-            proposals.forwarder().failAll("raft group " + name + " is fenced", true);
-        }
-        applySignal.wake();
-        wakeDriver();
-    }
 
     @Override
     public boolean isFenced() {
-        return fence != null;
+        return fenceState.current() != null;
     }
 
     @Override
     public boolean isPermanentlyFenced() {
-        Fence current = fence;
-        return newerFormat != null || current != null && (current.permanent() || rebuildAborted);
+        return newerFormat != null || fenceState.isPermanent();
     }
 
     @Override
@@ -531,25 +490,15 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
         return newerFormat;
     }
 
-    /// Marks the group as fenced with no further rebuild attempts. Driver thread only.
-    void abortRebuild() {
-        rebuildAborted = true;
-        proposals.forwarder().failAll("raft group " + name + " is fenced", true);
-    }
 
     public @Nullable Fence fence() {
-        return fence;
+        return fenceState.current();
     }
 
     public long rebuilds() {
-        return rebuilds;
+        return fenceState.rebuilds();
     }
 
-    /// Records the failure of a rebuild attempt. Driver thread only.
-    synchronized void onRebuildFailed(Throwable cause) {
-        Fence before = Check.present(fence, "group %d is not fenced", id);
-        fence = new Fence("its rebuild", cause, -1, before.permanent());
-    }
 
     /// Switches to the rebuilt log and payloads, as after a node restart. The group is still
     /// fenced. Driver thread only.
@@ -561,16 +510,15 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
         proposals.pending().setMemoryOnlyEnd(0);
     }
 
-    /// Returns the rebuilt group to service. Returns false if it was fenced permanently meanwhile.
-    /// Driver thread only.
-    synchronized boolean unfence() {
-        Fence before = Check.present(fence, "group %d is not fenced", id);
-        if (before.permanent()) {
-            return false;
-        }
-        fence = null;
-        rebuilds++;
-        return true;
+
+    /// See [RaftGroups#limitFormatLevel].
+    public void limitFormatLevel(IntSupplier level) {
+        maxFormatLevel = level;
+    }
+
+    /// Rejects new requests, because the node has begun to stop.
+    public void onStopping() {
+        stopping = true;
     }
 
     /// Fails all remaining and future requests. Call after the threads have stopped.
@@ -587,8 +535,6 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
         rejectQueuedReads(stopped);
     }
 
-
-
     void rejectQueuedReads(ProposalOutcome outcome) {
         for (ReadIndex.Read read = readRequests.poll(); read != null; read = readRequests.poll()) {
             ReadIndex.Read rejected = read;
@@ -596,11 +542,14 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
         }
     }
 
-
     @Override
     public void wakeDriver() {
         active = true;
         driverSignal.wake();
+    }
+
+    void wakeApplier() {
+        applySignal.wake();
     }
 
     @Override
@@ -614,6 +563,4 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
         payloadsReleased.set(true);
         wakeDriver();
     }
-
-
 }

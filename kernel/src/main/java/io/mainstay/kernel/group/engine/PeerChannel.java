@@ -1,13 +1,13 @@
 package io.mainstay.kernel.group.engine;
 
-import io.mainstay.kernel.group.transport.RaftOutbox;
-import io.mainstay.kernel.group.transport.RaftFrame;
-import io.mainstay.kernel.group.transport.MessageVersions;
-import io.mainstay.kernel.group.transport.HoldRules;
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.log.JournalStateStore;
 import io.mainstay.kernel.group.snapshot.SnapshotFetcher;
+import io.mainstay.kernel.group.transport.HoldRules;
+import io.mainstay.kernel.group.transport.MessageVersions;
+import io.mainstay.kernel.group.transport.RaftFrame;
+import io.mainstay.kernel.group.transport.RaftOutbox;
 
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.UnsupportedVersionException;

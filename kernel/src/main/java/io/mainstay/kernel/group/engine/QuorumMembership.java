@@ -1,6 +1,5 @@
 package io.mainstay.kernel.group.engine;
 
-
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AddRaftVoterResponseData;

@@ -1,8 +1,8 @@
 package io.mainstay.kernel.group.engine;
 
-import io.mainstay.kernel.group.transport.RaftFrame;
 import io.mainstay.kernel.group.proposal.ForwardedProposalHandler;
 import io.mainstay.kernel.group.proposal.ProposalForwarder;
+import io.mainstay.kernel.group.transport.RaftFrame;
 
 /// Dispatches a group's incoming frames to the components that talk to other nodes. Confined to the
 /// driver thread.

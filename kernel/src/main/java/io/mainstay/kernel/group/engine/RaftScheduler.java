@@ -1,10 +1,9 @@
 package io.mainstay.kernel.group.engine;
 
-import io.mainstay.kernel.group.payload.RelocationSource;
-import java.io.Closeable;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.log.JournalSyncPolicy;
 import io.mainstay.kernel.group.payload.PayloadRelocator;
+import io.mainstay.kernel.group.payload.RelocationSource;
 import io.mainstay.kernel.group.proposal.CommitLinger;
 import io.mainstay.kernel.group.transport.IoPoller;
 import io.mainstay.kernel.group.transport.RaftOutbox;
@@ -15,6 +14,7 @@ import io.mainstay.platform.Platform;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,7 +124,13 @@ public final class RaftScheduler {
         driverSignal.allowInlineWork(wiring::isStandalone, this::driveInline);
         this.commitLinger = new CommitLinger(platform.clock(), driverSignal::wake);
         this.syncPolicy = new JournalSyncPolicy(journal, platform.clock());
-        this.relocator = new PayloadRelocator(config, platform, journal, () -> hosted.stream().<RelocationSource>map(GroupRunner::applier).toList(), driverSignal::wake);
+        this.relocator =
+                new PayloadRelocator(
+                        config,
+                        platform,
+                        journal,
+                        () -> hosted.stream().<RelocationSource>map(GroupRunner::applier).toList(),
+                        driverSignal::wake);
         this.filePin = new BackupFilePin(journal, driverSignal, applySignal);
     }
 

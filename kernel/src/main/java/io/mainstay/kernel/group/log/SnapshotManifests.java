@@ -1,9 +1,10 @@
 package io.mainstay.kernel.group.log;
 
-import java.util.Optional;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.snapshot.RawSnapshotReader;
 import org.apache.kafka.snapshot.RawSnapshotWriter;
+
+import java.util.Optional;
 
 /// The manifests of a group's snapshots, which are all that the raft engine sees of a snapshot.
 public interface SnapshotManifests {
@@ -22,5 +23,4 @@ public interface SnapshotManifests {
     RawSnapshotWriter receiver(OffsetAndEpoch id);
 
     Optional<RawSnapshotReader> reader(OffsetAndEpoch id);
-
 }

@@ -15,9 +15,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /// The [PayloadStore] of one raft group: an index of the journal records that hold payloads,
@@ -26,7 +24,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 /// At startup, the replay collects the journal's batches. Their addresses are derived from the
 /// snapshot, which stores the total entry bytes up to its offset. Blocks of relocated payloads
 /// store their own address range. After that the apply thread, the only writer, adds each batch
-/// that it applies.
+/// that it applies. Other threads read through the [PayloadReader].
 public final class JournalPayloadStore implements PayloadStore {
 
     private static final int MAX_RELOCATED_RECORDS = 4_096;
@@ -42,8 +40,6 @@ public final class JournalPayloadStore implements PayloadStore {
     /// batches.
     private static final int MAX_EVICTION_BATCHES = 64 << 10;
 
-    private final int group;
-    private final Journal journal;
     private final PayloadCache cache;
     private final ConcurrentSkipListMap<Long, PayloadSpan> byStart = new ConcurrentSkipListMap<>();
 
@@ -78,16 +74,11 @@ public final class JournalPayloadStore implements PayloadStore {
     /// The most recently started relocation.
     private @Nullable PayloadRelocation relocation;
 
-    /// The journal end positions of corrupt batches.
-    private final TreeSet<Long> corruptBatches = new TreeSet<>();
-
-    /// The address ranges of corrupt blocks.
-    private final NavigableMap<Long, Long> corruptBlocks = new ConcurrentSkipListMap<>();
+    private final CorruptPayloads corrupt = new CorruptPayloads();
+    private final PayloadReader reader;
 
     /// The journal position of the oldest record, or [#NO_POSITION].
     private volatile long oldest = NO_POSITION;
-
-    private volatile @Nullable PayloadRepair repair;
 
     static final long NO_POSITION = Long.MAX_VALUE;
 
@@ -98,21 +89,8 @@ public final class JournalPayloadStore implements PayloadStore {
     /// released payloads.
     private long livenessOffset = -1;
 
-    /// The record that this thread read last. A reader of a backlog reads adjacent payloads next,
-    /// and several readers are at different addresses.
-    private final ThreadLocal<@Nullable LoadedRecord> lastLoaded = new ThreadLocal<>();
-
-    /// @param local whether the record was read from this replica's disk
-    private record LoadedRecord(
-            long start, long end, PayloadRecord.Content content, boolean local) {
-        boolean covers(long address) {
-            return address >= start && address < end;
-        }
-    }
-
     public JournalPayloadStore(int group, Journal journal, PayloadCache cache) {
-        this.group = group;
-        this.journal = journal;
+        this.reader = new PayloadReader(group, journal, byStart, corrupt);
         this.cache = cache;
         this.builder = new PackedExtents.Builder(cache.extentsPerRun());
         this.replay = new PayloadReplay(cache.extentsPerRun());
@@ -142,53 +120,19 @@ public final class JournalPayloadStore implements PayloadStore {
 
     /// Marks a replayed batch as corrupt: its location is known, but its content is lost.
     public void onCorruptBatch(long recordEnd) {
-        corruptBatches.add(recordEnd);
+        corrupt.addBatch(recordEnd);
     }
 
     /// Marks a block of relocated payloads as corrupt. Its live payloads are lost unless an older
     /// record still has them.
     public void onCorruptBlock(long start, long end) {
-        corruptBlocks.put(start, Math.max(end, corruptBlocks.getOrDefault(start, 0L)));
+        corrupt.addBlock(start, end);
     }
 
     /// Returns the address ranges that the replay found corrupt, as alternating start and end
     /// (exclusive). Apply thread only.
     public List<Long> corruptRanges() {
-        List<Long> ranges = new ArrayList<>();
-        if (!corruptBatches.isEmpty()) {
-            for (PayloadSpan span : byStart.values()) {
-                switch (span) {
-                    case PackedExtents run ->
-                            run.forEach(journalRecord -> addIfCorrupt(journalRecord, ranges));
-                    case PayloadRecord journalRecord -> addIfCorrupt(journalRecord, ranges);
-                }
-            }
-        }
-        // Skip the ranges that an older record still covers.
-        corruptBlocks.forEach(
-                (start, end) -> {
-                    long from = start;
-                    while (from < end) {
-                        PayloadSpan span = spanOf(from);
-                        if (span != null) {
-                            from = span.end();
-                            continue;
-                        }
-                        Long next = byStart.higherKey(from);
-                        long to = next == null ? end : Math.min(end, next);
-                        ranges.add(from);
-                        ranges.add(to);
-                        from = to;
-                    }
-                });
-        return ranges;
-    }
-
-    private void addIfCorrupt(PayloadRecord journalRecord, List<Long> ranges) {
-        if (corruptBatches.contains(journalRecord.recordEnd())) {
-            ranges.add(journalRecord.start());
-            ranges.add(journalRecord.end());
-        }
+        return corrupt.ranges(byStart);
     }
 
     /// Discards the replayed batches because the log was reset to another replica's snapshot. Their
@@ -206,8 +150,7 @@ public final class JournalPayloadStore implements PayloadStore {
 
     private void discardBlocks() {
         replay.discardBlocks();
-        corruptBlocks.clear();
-        corruptBatches.clear();
+        corrupt.clear();
         livenessOffset = -1;
     }
 
@@ -523,118 +466,34 @@ public final class JournalPayloadStore implements PayloadStore {
         return position == NO_POSITION ? fallback : position;
     }
 
-    private @Nullable PayloadSpan spanOf(long address) {
-        Map.Entry<Long, PayloadSpan> entry = byStart.floorEntry(address);
-        return entry == null || entry.getValue().end() <= address ? null : entry.getValue();
-    }
-
     @Override
     public @Nullable ByteBuffer cached(long address, int bytes) {
-        return switch (spanOf(address)) {
-            case PayloadRecord journalRecord -> journalRecord.cached(address, bytes);
-            case PackedExtents run -> null;
-            case null -> null;
-        };
+        return reader.cached(address, bytes);
     }
 
     @Override
     public @Nullable UncheckedRange unchecked(long address, int bytes) {
-        PayloadRecord journalRecord = recordOf(spanOf(address), address);
-        return journalRecord == null ? null : journalRecord.unchecked(journal, address, bytes);
-    }
-
-    private static @Nullable PayloadRecord recordOf(@Nullable PayloadSpan span, long address) {
-        return switch (span) {
-            case PayloadRecord one -> one;
-            case PackedExtents run -> run.extentAt(address);
-            case null -> null;
-        };
+        return reader.unchecked(address, bytes);
     }
 
     /// Sets the source for payloads that are corrupt locally. Unset until the raft group has a peer
     /// link.
     public void setRepair(PayloadRepair peerRepair) {
-        repair = peerRepair;
+        reader.setRepair(peerRepair);
     }
 
     /// Loads a record's content, from another replica if it is corrupt locally.
     PayloadRecord.Content load(PayloadRecord journalRecord) throws IOException {
-        try {
-            return journalRecord.load(journal);
-        } catch (IOException e) {
-            return readFromPeers(journalRecord.end(), e);
-        }
-    }
-
-    /// @param end the end of the corrupt address range
-    private PayloadRecord.Content readFromPeers(long end, IOException cause) throws IOException {
-        PayloadRepair peerRepair = repair;
-        if (peerRepair == null) {
-            throw cause;
-        }
-        return peerRepair.remoteContent(end, cause);
+        return reader.load(journalRecord);
     }
 
     @Override
     public ByteBuffer read(long address, int bytes) throws IOException {
-        return read(address, bytes, true);
+        return reader.read(address, bytes, true);
     }
 
     /// Like [#read], but never falls back to another replica.
     ByteBuffer readLocal(long address, int bytes) throws IOException {
-        return read(address, bytes, false);
-    }
-
-    private ByteBuffer read(long address, int bytes, boolean allowRepair) throws IOException {
-        LoadedRecord last = lastLoaded.get();
-        if (last != null && last.covers(address) && (allowRepair || last.local)) {
-            return last.content.slice(address, bytes);
-        }
-        while (true) {
-            PayloadSpan span = spanOf(address);
-            PayloadRecord journalRecord = recordOf(span, address);
-            if (journalRecord == null) {
-                String what = "raft group " + group + " has no payload at address " + address;
-                Map.Entry<Long, Long> corrupt = corruptBlocks.floorEntry(address);
-                if (corrupt != null && address < corrupt.getValue()) {
-                    IOException cause = new IOException(what + ": its journal record is corrupt");
-                    if (!allowRepair) {
-                        throw cause;
-                    }
-                    PayloadRecord.Content found = readFromPeers(corrupt.getValue(), cause);
-                    lastLoaded.set(
-                            new LoadedRecord(corrupt.getKey(), corrupt.getValue(), found, false));
-                    return found.slice(address, bytes);
-                }
-                throw new PayloadReleasedException(what + ": it was released");
-            }
-            PayloadRecord.Content content;
-            boolean local = true;
-            try {
-                content = journalRecord.load(journal);
-            } catch (IOException e) {
-                if (spanOf(address) != span) {
-                    // The record was relocated meanwhile.
-                    continue;
-                }
-                if (!allowRepair) {
-                    throw e;
-                }
-                content = readFromPeers(journalRecord.end(), e);
-                local = false;
-            }
-            try {
-                ByteBuffer found = content.slice(address, bytes);
-                lastLoaded.set(
-                        new LoadedRecord(
-                                journalRecord.start(), journalRecord.end(), content, local));
-                return found;
-            } catch (IOException e) {
-                // Retry if the record was relocated meanwhile.
-                if (spanOf(address) == span) {
-                    throw e;
-                }
-            }
-        }
+        return reader.read(address, bytes, false);
     }
 }

@@ -1,9 +1,8 @@
 package io.mainstay.kernel.group.payload;
 
-import io.mainstay.kernel.group.replica.GroupFence;
-import io.mainstay.kernel.group.replica.GroupExecutor;
 import io.mainstay.kernel.group.replica.GroupContext;
-
+import io.mainstay.kernel.group.replica.GroupExecutor;
+import io.mainstay.kernel.group.replica.GroupFence;
 
 /// The replica whose payloads a [PayloadRelocation] moves. Any thread.
 public interface PayloadOwner extends GroupContext, GroupExecutor, GroupFence {

@@ -1,6 +1,5 @@
 package io.mainstay.kernel.group.payload;
 
-import java.util.function.Supplier;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.Journal.JournalFailedException;
@@ -15,6 +14,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /// Compacts the journal, so that long-lived payloads do not keep old segments from being deleted.
 /// It rewrites the live payloads of the oldest records at the journal's end, and releases those
@@ -87,7 +87,11 @@ public final class PayloadRelocator {
 
     /// @param sources returns the current source of each hosted group
     public PayloadRelocator(
-            RaftGroupsConfig config, Platform platform, Journal journal, Supplier<List<RelocationSource>> sources, Runnable wakeDriver) {
+            RaftGroupsConfig config,
+            Platform platform,
+            Journal journal,
+            Supplier<List<RelocationSource>> sources,
+            Runnable wakeDriver) {
         this.spanBytes = config.payloadSpanBytes();
         this.platform = platform;
         this.journal = journal;

@@ -44,7 +44,11 @@ public final class PayloadRepair {
     }
 
     /// @param otherVoters the group's voters except this node
-    public PayloadRepair(int group, PeerLink peers, RequestEncoder requests, Supplier<List<Integer>> otherVoters) {
+    public PayloadRepair(
+            int group,
+            PeerLink peers,
+            RequestEncoder requests,
+            Supplier<List<Integer>> otherVoters) {
         this.group = group;
         this.peers = peers;
         this.link = peers.bulk();
@@ -116,9 +120,7 @@ public final class PayloadRepair {
                 throws ExecutionException, TimeoutException, InterruptedException {
             for (int attempt = 1; ; attempt++) {
                 try {
-                    return link.request(
-                                    node,
-                                    requests.encode(group, address, to, BLOCK_BYTES))
+                    return link.request(node, requests.encode(group, address, to, BLOCK_BYTES))
                             .toCompletableFuture()
                             .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
                 } catch (ExecutionException e) {

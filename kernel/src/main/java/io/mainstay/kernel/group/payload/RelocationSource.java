@@ -1,7 +1,5 @@
 package io.mainstay.kernel.group.payload;
 
-
-
 /// The applied state of one raft group, as the [PayloadRelocator] examines it. Apply thread only.
 public interface RelocationSource {
 

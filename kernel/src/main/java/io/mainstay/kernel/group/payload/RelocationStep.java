@@ -1,7 +1,5 @@
 package io.mainstay.kernel.group.payload;
 
-
-
 /// The result of examining the oldest records that hold payloads.
 public sealed interface RelocationStep {
     RelocationStep NOT_NOW = new NotNow();
@@ -15,4 +13,3 @@ public sealed interface RelocationStep {
 
     record Copy(PayloadRelocation relocation) implements RelocationStep {}
 }
-

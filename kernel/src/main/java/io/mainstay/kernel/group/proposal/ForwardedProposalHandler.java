@@ -1,9 +1,9 @@
 package io.mainstay.kernel.group.proposal;
 
-import io.mainstay.kernel.group.log.LargePayload;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.ProposalOutcome.Reason;
+import io.mainstay.kernel.group.log.LargePayload;
 import io.mainstay.kernel.group.transport.RaftFrame;
 import io.mainstay.kernel.group.transport.RaftOutbox;
 
@@ -106,7 +106,8 @@ public final class ForwardedProposalHandler {
                     frame,
                     forwarded,
                     new ProposalOutcome.Rejected(
-                            Reason.NOT_LEADER, "raft group " + group.name() + " has another leader"));
+                            Reason.NOT_LEADER,
+                            "raft group " + group.name() + " has another leader"));
             return null;
         }
         if (sendersTerm != leaderTerm) {

@@ -1,9 +1,9 @@
 package io.mainstay.kernel.group.proposal;
 
-import io.mainstay.kernel.group.log.LargePayload;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.ProposalOutcome.Reason;
+import io.mainstay.kernel.group.log.LargePayload;
 import io.mainstay.kernel.group.transport.RaftFrame;
 import io.mainstay.kernel.group.transport.RaftOutbox;
 
@@ -57,7 +57,12 @@ public final class ProposalForwarder {
     private volatile int publishedTerm;
 
     /// @param seed a random number, used as the incarnation and as the base of proposal numbers
-    ProposalForwarder(ProposalTarget group, ProposalQueue queue, RaftOutbox outbox, long maxBytes, long seed) {
+    ProposalForwarder(
+            ProposalTarget group,
+            ProposalQueue queue,
+            RaftOutbox outbox,
+            long maxBytes,
+            long seed) {
         this.group = group;
         this.queue = queue;
         this.outbox = outbox;
@@ -126,7 +131,9 @@ public final class ProposalForwarder {
             complete(
                     submission,
                     new ProposalOutcome.Unknown(
-                            "the leader of raft group " + group.name() + " did not respond in time"));
+                            "the leader of raft group "
+                                    + group.name()
+                                    + " did not respond in time"));
         } else {
             ProposalOutcome.Rejected last = submission.rejection;
             String reason = last == null ? "it has no leader" : last.message();

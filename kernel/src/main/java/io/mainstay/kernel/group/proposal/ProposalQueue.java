@@ -2,13 +2,15 @@ package io.mainstay.kernel.group.proposal;
 
 import io.mainstay.kernel.group.DiskQuorum;
 import io.mainstay.kernel.group.Proposal;
-import io.mainstay.kernel.group.ProposalOutcome.Reason;
 import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.kernel.group.ProposalOutcome.Reason;
 import io.mainstay.kernel.group.transport.RaftOutbox;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /// The proposals of one replica, from their admission to their outcome.
 ///
@@ -33,7 +35,8 @@ public final class ProposalQueue {
 
     /// @param maxPendingBytes max bytes of uncompleted proposals
     /// @param incarnation a random number that distinguishes this process from earlier ones
-    public ProposalQueue(ProposalTarget group, RaftOutbox outbox, long maxPendingBytes, long incarnation) {
+    public ProposalQueue(
+            ProposalTarget group, RaftOutbox outbox, long maxPendingBytes, long incarnation) {
         this.group = group;
         this.admission = new ProposalAdmission(group, this, maxPendingBytes);
         this.pending = new PendingProposals(group, this);

@@ -1,10 +1,9 @@
 package io.mainstay.kernel.group.proposal;
 
 import io.mainstay.kernel.group.log.JournalRaftLog;
-import io.mainstay.kernel.group.replica.GroupFence;
-import io.mainstay.kernel.group.replica.GroupExecutor;
 import io.mainstay.kernel.group.replica.GroupContext;
-
+import io.mainstay.kernel.group.replica.GroupExecutor;
+import io.mainstay.kernel.group.replica.GroupFence;
 
 /// The replica to which a [ProposalQueue] belongs, with its view of the leadership. Any thread.
 public interface ProposalTarget extends GroupContext, GroupExecutor, GroupFence {

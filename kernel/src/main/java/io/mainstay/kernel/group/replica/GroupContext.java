@@ -1,10 +1,9 @@
 package io.mainstay.kernel.group.replica;
 
 import io.mainstay.kernel.group.LargeCommands;
-import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.group.transport.HoldRules;
+import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Clock;
-
 
 /// The identity of a raft group's local replica and the node services that it uses. Any thread.
 public interface GroupContext {

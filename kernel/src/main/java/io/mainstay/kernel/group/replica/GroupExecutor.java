@@ -2,7 +2,6 @@ package io.mainstay.kernel.group.replica;
 
 import java.util.function.Consumer;
 
-
 /// Passes work to the driver thread and the apply thread of a raft group. Any thread.
 public interface GroupExecutor {
 

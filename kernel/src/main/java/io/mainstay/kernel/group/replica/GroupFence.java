@@ -1,8 +1,8 @@
 package io.mainstay.kernel.group.replica;
 
-import org.jspecify.annotations.Nullable;
 import io.mainstay.kernel.group.NewerFormatException;
 
+import org.jspecify.annotations.Nullable;
 
 /// Takes a raft group's local replica out of service, and reports whether it is. Any thread.
 public interface GroupFence {

@@ -247,7 +247,8 @@ public final class SnapshotFetcher {
         long[] range = missing.element();
         int max = Math.min(MAX_BLOCK_BYTES, group.journal().stats().segmentBytes() / 4);
         sendRequest(
-                SnapshotServer.payloadsRequest(group.id(), snapshotId, range[0], range[1], span, max),
+                SnapshotServer.payloadsRequest(
+                        group.id(), snapshotId, range[0], range[1], span, max),
                 response -> onPayloads(range, response));
     }
 
@@ -399,14 +400,15 @@ public final class SnapshotFetcher {
             long recordEnd;
             try {
                 recordEnd =
-                        group.journal().append(
-                                RecordType.BODIES,
-                                group.id(),
-                                range[0],
-                                reached,
-                                0,
-                                block.duplicate(),
-                                false);
+                        group.journal()
+                                .append(
+                                        RecordType.BODIES,
+                                        group.id(),
+                                        range[0],
+                                        reached,
+                                        0,
+                                        block.duplicate(),
+                                        false);
             } catch (JournalFullException e) {
                 // Retry until the disk has space.
                 nextAt = group.clock().nanoTime() + IDLE_TIMEOUT_NANOS / 3;

@@ -6,4 +6,3 @@ import org.apache.kafka.server.common.OffsetAndEpoch;
 public interface SnapshotListener {
     void onSnapshotWritten(OffsetAndEpoch id, long timeMs);
 }
-

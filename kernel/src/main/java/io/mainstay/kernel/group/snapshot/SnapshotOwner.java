@@ -1,9 +1,8 @@
 package io.mainstay.kernel.group.snapshot;
 
-import io.mainstay.kernel.group.replica.GroupFence;
-import io.mainstay.kernel.group.replica.GroupExecutor;
 import io.mainstay.kernel.group.replica.GroupContext;
-
+import io.mainstay.kernel.group.replica.GroupExecutor;
+import io.mainstay.kernel.group.replica.GroupFence;
 
 /// The replica for which snapshots are taken or fetched. Any thread.
 public interface SnapshotOwner extends GroupContext, GroupExecutor, GroupFence {

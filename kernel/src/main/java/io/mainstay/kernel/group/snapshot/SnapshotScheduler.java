@@ -2,9 +2,9 @@ package io.mainstay.kernel.group.snapshot;
 
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.StateMachine.FrozenState;
-import io.mainstay.kernel.group.replica.StateMachineSet;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.payload.JournalPayloadStore;
+import io.mainstay.kernel.group.replica.StateMachineSet;
 import io.mainstay.platform.Threads;
 
 import org.apache.kafka.server.common.OffsetAndEpoch;

@@ -1,9 +1,9 @@
 package io.mainstay.kernel.group.snapshot;
 
-import io.mainstay.kernel.group.replica.GroupExecutor;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.payload.PayloadTransferRange;
+import io.mainstay.kernel.group.replica.GroupExecutor;
 import io.mainstay.kernel.group.transport.BulkLink;
 import io.mainstay.platform.Disk;
 import io.mainstay.platform.Threads;
@@ -175,7 +175,8 @@ public final class SnapshotServer implements BulkLink.Handler {
                         -1,
                         () -> {
                             try {
-                                Map<String, Long> files = replica.snapshotSource().pinFiles(snapshot);
+                                Map<String, Long> files =
+                                        replica.snapshotSource().pinFiles(snapshot);
                                 response.complete(
                                         files == null ? ByteBuffer.allocate(0) : encodeList(files));
                             } catch (IOException | RuntimeException e) {

@@ -2,10 +2,12 @@ package io.mainstay.kernel.group.snapshot;
 
 import io.mainstay.kernel.group.payload.PayloadTransferRange;
 import io.mainstay.platform.Disk;
-import java.io.IOException;
-import java.util.Map;
+
 import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.util.Map;
 
 /// The applied state of one raft group, as the [SnapshotServer] serves it to other replicas. Apply
 /// thread only, unless noted.

@@ -1,7 +1,7 @@
 package io.mainstay.kernel.group.snapshot;
 
-import io.mainstay.kernel.group.log.SnapshotManifests;
 import io.mainstay.kernel.group.StateMachine.SnapshotSink;
+import io.mainstay.kernel.group.log.SnapshotManifests;
 import io.mainstay.platform.Disk;
 
 import org.apache.kafka.common.errors.CorruptRecordException;

@@ -1,0 +1,104 @@
+package io.mainstay.kernel.group.engine;
+
+import io.mainstay.platform.Clock;
+
+import org.apache.kafka.common.Uuid;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/// Changes the voters and transfers the leadership of the raft groups that this node leads. Any
+/// thread; the changes run on the driver thread, see [QuorumMembership].
+public final class QuorumAdmin {
+
+    /// A replica that has not fetched for this long is down or is installing a snapshot.
+    private static final long FOLLOWER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private final HostedGroups hosted;
+    private final RaftScheduler scheduler;
+    private final Clock clock;
+
+    public QuorumAdmin(HostedGroups hosted, RaftScheduler scheduler, Clock clock) {
+        this.hosted = hosted;
+        this.scheduler = scheduler;
+        this.clock = clock;
+    }
+
+    /// See [RaftGroups#followers].
+    public Set<Integer> followers(int group) {
+        Set<Integer> active = new TreeSet<>();
+        long now = clock.nanoTime();
+        hosted.get(group)
+                .group()
+                .fetchedAt
+                .forEach(
+                        (node, at) -> {
+                            if (now - at < FOLLOWER_TIMEOUT_NANOS) {
+                                active.add(node);
+                            }
+                        });
+        return active;
+    }
+
+    /// See [RaftGroups#addVoter].
+    public CompletableFuture<String> addVoter(int group, int node, String directory) {
+        return runOnLeader(
+                group, engine -> engine.membership().addVoter(node, Uuid.fromString(directory)));
+    }
+
+    /// See [RaftGroups#removeVoter].
+    public CompletableFuture<String> removeVoter(int group, int node, String directory) {
+        return runOnLeader(
+                group, engine -> engine.membership().removeVoter(node, Uuid.fromString(directory)));
+    }
+
+    private CompletableFuture<String> runOnLeader(
+            int id, Function<GroupEngine, CompletableFuture<String>> task) {
+        CompletableFuture<String> result = new CompletableFuture<>();
+        scheduler.runOnDriver(
+                () -> {
+                    GroupEngine engine = hosted.get(id).engine();
+                    if (engine.group().leaderTerm < 0) {
+                        result.complete("NOT_LEADER");
+                        return;
+                    }
+                    task.apply(engine)
+                            .whenComplete(
+                                    (error, failure) ->
+                                            result.complete(
+                                                    failure == null ? error : failure.toString()));
+                });
+        return result;
+    }
+
+    /// See [RaftGroups#resign].
+    public void resign(int group, int successor) {
+        scheduler.runOnDriver(() -> hosted.get(group).engine().membership().resign(successor));
+    }
+
+    /// See [RaftGroups#resignAll].
+    public boolean resignAll(Duration timeout) throws InterruptedException {
+        List<LocalGroup> led = new ArrayList<>();
+        for (GroupRunner runner : hosted.all()) {
+            LocalGroup group = runner.group();
+            if (group.leaderTerm >= 0 && !group.soleVoter && !group.isFenced()) {
+                led.add(group);
+                resign(group.id, -1);
+            }
+        }
+        long end = clock.nanoTime() + timeout.toNanos();
+        while (led.stream().anyMatch(group -> group.leader < 0 || group.leader == group.nodeId)) {
+            if (clock.nanoTime() - end >= 0) {
+                return false;
+            }
+            TimeUnit.MILLISECONDS.sleep(10);
+        }
+        return true;
+    }
+}

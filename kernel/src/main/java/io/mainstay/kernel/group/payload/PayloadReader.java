@@ -1,0 +1,151 @@
+package io.mainstay.kernel.group.payload;
+
+import io.mainstay.kernel.journal.Journal;
+import io.mainstay.kernel.journal.UncheckedRange;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.NavigableMap;
+
+/// Reads the payloads that a [JournalPayloadStore] indexes: from the cache, from the journal, or
+/// from another replica if they are corrupt locally.
+///
+/// Any thread. It takes no lock, so a read that fails while the apply thread relocates its record
+/// is retried at the new location.
+final class PayloadReader {
+
+    private final int group;
+    private final Journal journal;
+    private final NavigableMap<Long, PayloadSpan> byStart;
+    private final CorruptPayloads corruptPayloads;
+
+    private volatile @Nullable PayloadRepair repair;
+
+    /// The record that this thread read last. A reader of a backlog reads adjacent payloads next,
+    /// and several readers are at different addresses.
+    private final ThreadLocal<@Nullable LoadedRecord> lastLoaded = new ThreadLocal<>();
+
+    /// @param local whether the record was read from this replica's disk
+    private record LoadedRecord(
+            long start, long end, PayloadRecord.Content content, boolean local) {
+        boolean covers(long address) {
+            return address >= start && address < end;
+        }
+    }
+
+    /// @param byStart the store's concurrent index, by start address; never modified here
+    PayloadReader(
+            int group,
+            Journal journal,
+            NavigableMap<Long, PayloadSpan> byStart,
+            CorruptPayloads corruptPayloads) {
+        this.group = group;
+        this.journal = journal;
+        this.byStart = byStart;
+        this.corruptPayloads = corruptPayloads;
+    }
+
+    private @Nullable PayloadSpan spanOf(long address) {
+        return PayloadSpan.covering(byStart, address);
+    }
+
+    @Nullable ByteBuffer cached(long address, int bytes) {
+        return switch (spanOf(address)) {
+            case PayloadRecord journalRecord -> journalRecord.cached(address, bytes);
+            case PackedExtents run -> null;
+            case null -> null;
+        };
+    }
+
+    @Nullable UncheckedRange unchecked(long address, int bytes) {
+        PayloadRecord journalRecord = recordOf(spanOf(address), address);
+        return journalRecord == null ? null : journalRecord.unchecked(journal, address, bytes);
+    }
+
+    private static @Nullable PayloadRecord recordOf(@Nullable PayloadSpan span, long address) {
+        return switch (span) {
+            case PayloadRecord one -> one;
+            case PackedExtents run -> run.extentAt(address);
+            case null -> null;
+        };
+    }
+
+    void setRepair(PayloadRepair peerRepair) {
+        repair = peerRepair;
+    }
+
+    /// Loads a record's content, from another replica if it is corrupt locally.
+    PayloadRecord.Content load(PayloadRecord journalRecord) throws IOException {
+        try {
+            return journalRecord.load(journal);
+        } catch (IOException e) {
+            return readFromPeers(journalRecord.end(), e);
+        }
+    }
+
+    /// @param end the end of the corrupt address range
+    private PayloadRecord.Content readFromPeers(long end, IOException cause) throws IOException {
+        PayloadRepair peerRepair = repair;
+        if (peerRepair == null) {
+            throw cause;
+        }
+        return peerRepair.remoteContent(end, cause);
+    }
+
+    /// @param allowRepair whether a locally corrupt payload may be read from another replica
+    ByteBuffer read(long address, int bytes, boolean allowRepair) throws IOException {
+        LoadedRecord last = lastLoaded.get();
+        if (last != null && last.covers(address) && (allowRepair || last.local)) {
+            return last.content.slice(address, bytes);
+        }
+        while (true) {
+            PayloadSpan span = spanOf(address);
+            PayloadRecord journalRecord = recordOf(span, address);
+            if (journalRecord == null) {
+                String what = "raft group " + group + " has no payload at address " + address;
+                Map.Entry<Long, Long> corrupt = corruptPayloads.blockAt(address);
+                if (corrupt != null) {
+                    IOException cause = new IOException(what + ": its journal record is corrupt");
+                    if (!allowRepair) {
+                        throw cause;
+                    }
+                    PayloadRecord.Content found = readFromPeers(corrupt.getValue(), cause);
+                    lastLoaded.set(
+                            new LoadedRecord(corrupt.getKey(), corrupt.getValue(), found, false));
+                    return found.slice(address, bytes);
+                }
+                throw new PayloadReleasedException(what + ": it was released");
+            }
+            PayloadRecord.Content content;
+            boolean local = true;
+            try {
+                content = journalRecord.load(journal);
+            } catch (IOException e) {
+                if (spanOf(address) != span) {
+                    // The record was relocated meanwhile.
+                    continue;
+                }
+                if (!allowRepair) {
+                    throw e;
+                }
+                content = readFromPeers(journalRecord.end(), e);
+                local = false;
+            }
+            try {
+                ByteBuffer found = content.slice(address, bytes);
+                lastLoaded.set(
+                        new LoadedRecord(
+                                journalRecord.start(), journalRecord.end(), content, local));
+                return found;
+            } catch (IOException e) {
+                // Retry if the record was relocated meanwhile.
+                if (spanOf(address) == span) {
+                    throw e;
+                }
+            }
+        }
+    }
+}
