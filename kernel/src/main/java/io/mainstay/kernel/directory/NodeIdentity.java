@@ -113,7 +113,7 @@ public record NodeIdentity(
         return stored;
     }
 
-    /// See [RaftGroups#dataGroups].
+    /// See [io.mainstay.kernel.group.RaftGroups#dataGroups].
     public static int dataGroups(Disk disk, int configured) throws IOException {
         if (!disk.exists(FILE)) {
             return configured;

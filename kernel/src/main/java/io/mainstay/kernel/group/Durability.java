@@ -2,8 +2,9 @@ package io.mainstay.kernel.group;
 
 import io.mainstay.common.NumberedEnum;
 
-/// The point at which a proposal is acknowledged. Raft's own messages follow the [HoldRules] at
-/// every level. `docs/concepts/durability.md` lists the failures that each level survives.
+/// The point at which a proposal is acknowledged. Raft's own messages follow the
+/// [io.mainstay.kernel.group.transport.HoldRules] at every level. `docs/concepts/durability.md`
+/// lists the failures that each level survives.
 public enum Durability implements NumberedEnum {
     /// Committed on a synced majority and applied. The proposer gets the state machine's replies.
     QUORUM_FSYNC(0),

@@ -6,8 +6,9 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Tracks how much of the leader's log each follower has synced, for writes that need more replicas
 /// than a majority.
 ///
-/// A follower's fetch acknowledges everything before its offset, and [HoldRules] holds it back
-/// until that is synced. Written by the driver; read by any thread.
+/// A follower's fetch acknowledges everything before its offset, and
+/// [io.mainstay.kernel.group.transport.HoldRules] holds it back until that is synced. Written by
+/// the driver; read by any thread.
 public final class FollowerAcks {
 
     /// @param term the term of the follower's last entry

@@ -12,8 +12,9 @@ import java.util.concurrent.atomic.AtomicLong;
 ///
 /// A large command is a small *head* and a *payload*. The leader appends the payload as consecutive
 /// entries (*chunks*) and then one last entry with the head, with no other entry of the group in
-/// between ([LargeCommandWriter]). Only the last entry changes state, so the command is atomic:
-/// chunks without it are skipped ([LargeCommandReader]).
+/// between ([io.mainstay.kernel.group.log.LargeCommandWriter]). Only the last entry changes state,
+/// so the command is atomic: chunks without it are skipped
+/// ([io.mainstay.kernel.group.engine.LargeCommandReader]).
 ///
 /// ```
 /// | header | chunk 0 | header | chunk 1 | header | rest | header | head |

@@ -32,7 +32,8 @@ import java.util.function.IntSupplier;
 
 /// Opens, runs and administers all raft groups of this node, which share one journal. One driver
 /// thread runs their engines, one thread syncs the journal, one applies entries, and one
-/// preallocates segments (see [RaftScheduler]). A [PayloadRelocator] keeps the journal short.
+/// preallocates segments (see [RaftScheduler]). A
+/// [io.mainstay.kernel.group.payload.PayloadRelocator] keeps the journal short.
 public final class RaftGroups implements AutoCloseable {
 
     /// Interval at which [#awaitReady] checks whether startup can still succeed.
@@ -224,7 +225,7 @@ public final class RaftGroups implements AutoCloseable {
 
     /// Gives the data directory of a standalone node a new cluster id. Its content was restored
     /// from a backup, and clients must not mistake its offsets and revisions for later ones. See
-    /// [ForceNewCluster] for a node that had peers.
+    /// [io.mainstay.kernel.directory.ForceNewCluster] for a node that had peers.
     public static void assignNewClusterId(Platform platform) throws IOException {
         NodeIdentity.read(platform.disk())
                 .withNewClusterId(platform, RaftGroupsConfig.DEFAULT.dataGroups())

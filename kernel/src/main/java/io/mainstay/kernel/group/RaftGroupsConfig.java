@@ -8,7 +8,7 @@ import java.time.Duration;
 ///
 /// @param nodeId this node's raft id, 1 and up, for a new data directory; an existing one stores
 ///     its own
-/// @param dataGroups the number of [GroupKind#QUEUES] groups; fixed when the data directory is
+/// @param dataGroups the number of [GroupKind#DATA] groups; fixed when the data directory is
 ///     created
 /// @param serviceGroups the number of [GroupKind#SERVICES] groups; also fixed at creation
 /// @param nodeLocalGroups whether the node has [node-local][GroupKind#isNodeLocal] groups. In the
@@ -33,7 +33,7 @@ public record RaftGroupsConfig(
 
     /// @param cluster the cluster id
     /// @param directory the id under which the cluster knows this data directory
-    /// @param dataGroups the number of [GroupKind#QUEUES] groups that the node gets replicas of,
+    /// @param dataGroups the number of [GroupKind#DATA] groups that the node gets replicas of,
     ///     counted from the first
     public record JoinInfo(String cluster, String directory, int dataGroups) {}
 

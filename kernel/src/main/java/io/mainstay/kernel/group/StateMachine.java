@@ -34,7 +34,7 @@ public interface StateMachine<C, R> {
 
     /// Decodes a command of [CommandBatcher#submitWithPayload]. Its payload stays in the journal,
     /// and is read from the [PayloadStore] by address and length. Only for groups of the kind
-    /// [GroupKind#QUEUES].
+    /// [GroupKind#DATA].
     default C decodeWithPayload(
             int version, ByteBuffer head, long payloadAddress, int payloadBytes) {
         throw new Check.InvariantViolation(

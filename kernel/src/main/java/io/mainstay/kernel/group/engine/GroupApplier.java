@@ -41,8 +41,8 @@ import java.util.Map;
 /// completes the proposals. Confined to the apply thread.
 ///
 /// Leader, follower and restart run the same code on the same bytes, so no visible state is ahead
-/// of the disk. The exception is [Durability#LEADER_MEMORY] on a sole voter: such an entry is
-/// applied unsynced unless an earlier entry waits for a sync.
+/// of the disk. The exception is [io.mainstay.kernel.group.Durability#LEADER_MEMORY] on a sole
+/// voter: such an entry is applied unsynced unless an earlier entry waits for a sync.
 public final class GroupApplier implements RelocationSource, SnapshotSource {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupApplier.class);
@@ -201,8 +201,8 @@ public final class GroupApplier implements RelocationSource, SnapshotSource {
         }
     }
 
-    /// Applies only batches that are [cheap][StateMachine#isCheapToApply]; returns true if a full
-    /// [#applyRound] must follow.
+    /// Applies only batches that are [cheap][io.mainstay.kernel.group.StateMachine#isCheapToApply];
+    /// returns true if a full [#applyRound] must follow.
     boolean applyCheapRound() {
         if (stopped) {
             return false;

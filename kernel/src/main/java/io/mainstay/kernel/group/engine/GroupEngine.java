@@ -73,7 +73,7 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
     private long releaseWhenSynced;
 
     /// Snapshots whose state is written, each waiting for a journal position to be synced, see
-    /// [HoldRules#snapshotSyncPosition].
+    /// [io.mainstay.kernel.group.transport.HoldRules#snapshotSyncPosition].
     private final Queue<PendingSnapshot> pendingSnapshots = new ArrayDeque<>();
 
     /// The offset after the last entry that may be applied once it is written, without a sync.

@@ -18,7 +18,7 @@ public class GroupWiring {
     private final PeerLink link;
     private final LargeCommands largeCommands = LargeCommands.withDefaults();
 
-    /// See [RaftGroups#setTimeoutFactor].
+    /// See [io.mainstay.kernel.group.RaftGroups#setTimeoutFactor].
     public volatile int timeoutFactor = 1;
 
     public GroupWiring(PeerLink link) {

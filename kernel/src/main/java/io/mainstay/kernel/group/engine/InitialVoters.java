@@ -23,7 +23,7 @@ public record InitialVoters(List<Voter> all) {
             InetSocketAddress.createUnresolved("localhost", 7000);
 
     /// Returns the placeholder address of a joined node in voter sets. Links route by node id and
-    /// know the real addresses, see [PeerLink#peers].
+    /// know the real addresses, see [io.mainstay.kernel.group.transport.PeerLink#peers].
     public static InetSocketAddress addressOf(int node) {
         return InetSocketAddress.createUnresolved("node-" + node, node);
     }

@@ -98,7 +98,7 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     /// Set if the log has an intact entry in a format that this release cannot apply.
     private volatile @Nullable NewerFormatException newerFormat;
 
-    /// See [RaftGroups#limitFormatLevel].
+    /// See [io.mainstay.kernel.group.RaftGroups#limitFormatLevel].
     private volatile IntSupplier maxFormatLevel = () -> FormatLevel.NEWEST;
 
     private volatile boolean closed;
@@ -511,7 +511,7 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     }
 
 
-    /// See [RaftGroups#limitFormatLevel].
+    /// See [io.mainstay.kernel.group.RaftGroups#limitFormatLevel].
     public void limitFormatLevel(IntSupplier level) {
         maxFormatLevel = level;
     }

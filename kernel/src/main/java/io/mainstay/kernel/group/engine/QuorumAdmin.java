@@ -30,7 +30,7 @@ public final class QuorumAdmin {
         this.clock = clock;
     }
 
-    /// See [RaftGroups#followers].
+    /// See [io.mainstay.kernel.group.RaftGroups#followers].
     public Set<Integer> followers(int group) {
         Set<Integer> active = new TreeSet<>();
         long now = clock.nanoTime();
@@ -46,13 +46,13 @@ public final class QuorumAdmin {
         return active;
     }
 
-    /// See [RaftGroups#addVoter].
+    /// See [io.mainstay.kernel.group.RaftGroups#addVoter].
     public CompletableFuture<String> addVoter(int group, int node, String directory) {
         return runOnLeader(
                 group, engine -> engine.membership().addVoter(node, Uuid.fromString(directory)));
     }
 
-    /// See [RaftGroups#removeVoter].
+    /// See [io.mainstay.kernel.group.RaftGroups#removeVoter].
     public CompletableFuture<String> removeVoter(int group, int node, String directory) {
         return runOnLeader(
                 group, engine -> engine.membership().removeVoter(node, Uuid.fromString(directory)));
@@ -77,12 +77,12 @@ public final class QuorumAdmin {
         return result;
     }
 
-    /// See [RaftGroups#resign].
+    /// See [io.mainstay.kernel.group.RaftGroups#resign].
     public void resign(int group, int successor) {
         scheduler.runOnDriver(() -> hosted.get(group).engine().membership().resign(successor));
     }
 
-    /// See [RaftGroups#resignAll].
+    /// See [io.mainstay.kernel.group.RaftGroups#resignAll].
     public boolean resignAll(Duration timeout) throws InterruptedException {
         List<LocalGroup> led = new ArrayList<>();
         for (GroupRunner runner : hosted.all()) {

@@ -32,8 +32,8 @@ import java.util.function.Predicate;
 /// ```
 /// The driver keeps working during a sync; what arrives meanwhile forms the next group commit.
 /// Under light load the driver syncs and applies its writes itself, see [#driveAndSync]. A sole
-/// voter's [Durability#LEADER_MEMORY] entries go straight from the driver to the apply thread. They
-/// are synced with other entries, or after a delay ([JournalSyncPolicy]).
+/// voter's [io.mainstay.kernel.group.Durability#LEADER_MEMORY] entries go straight from the driver
+/// to the apply thread. They are synced with other entries, or after a delay ([JournalSyncPolicy]).
 public final class RaftScheduler {
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftScheduler.class);
@@ -223,7 +223,7 @@ public final class RaftScheduler {
     }
 
     /// Runs a driver iteration on a thread that proposed something, see
-    /// [RaftGroup#enableInlineCommit].
+    /// [io.mainstay.kernel.group.RaftGroup#enableInlineCommit].
     private void driveInline() {
         try {
             long wait = driveAndSync();

@@ -32,8 +32,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /// by offset, the start offset of each epoch, and the high watermark.
 ///
 /// The driver thread writes; the apply thread reads batches concurrently. No write is durable on
-/// return: [HoldRules] decides what may become visible before the journal is synced. The engine's
-/// flush calls are no-ops, because the driver flushes at the end of its iteration.
+/// return: [io.mainstay.kernel.group.transport.HoldRules] decides what may become visible before
+/// the journal is synced. The engine's flush calls are no-ops, because the driver flushes at the
+/// end of its iteration.
 public class JournalRaftLog implements RaftLog {
 
     /// The engine rejects an empty value.

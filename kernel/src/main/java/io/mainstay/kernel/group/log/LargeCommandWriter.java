@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
-/// Splits the large proposal at the head of a leader's queue into chunks, see [LargeCommands].
+/// Splits the large proposal at the head of a leader's queue into chunks, see
+/// [io.mainstay.kernel.group.LargeCommands].
 ///
 /// The proposal stays in the queue until its last entry is appended. That keeps other proposals
 /// from getting between the chunks. A thread that rejects the queued proposals may reject this one

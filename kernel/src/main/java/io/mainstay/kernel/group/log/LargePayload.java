@@ -2,7 +2,8 @@ package io.mainstay.kernel.group.log;
 
 import java.nio.ByteBuffer;
 
-/// The in-memory payload of a large command that is being proposed, see [LargeCommands].
+/// The in-memory payload of a large command that is being proposed, see
+/// [io.mainstay.kernel.group.LargeCommands].
 ///
 /// @param bytes from position 0 to the limit; never modified
 /// @param isStored true if the payload stays in the journal and the state machine gets its address,

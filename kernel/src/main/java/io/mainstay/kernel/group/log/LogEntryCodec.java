@@ -13,10 +13,11 @@ import java.nio.ByteBuffer;
 ///  | level | zero | timeMs | count | origin | number | length (4) | machine (1) | level (1) | command bytes   |
 ///  +-------+------+--------+-------+--------+--------+--------------------------------------------------------+
 /// ```
-/// `level` is the [FormatLevel] of this header. `timeMs` is the [group's time][GroupClock] in Unix
-/// milliseconds and never decreases. `origin` is the raft id of the node that forwarded the
-/// proposal and waits for the entry, and `number` is that node's proposal number. Both are zero if
-/// the leader proposed the entry itself.
+/// `level` is the [FormatLevel] of this header. `timeMs` is the
+/// [group's time][io.mainstay.kernel.group.engine.GroupClock] in Unix milliseconds and never
+/// decreases. `origin` is the raft id of the node that forwarded the proposal and waits for the
+/// entry, and `number` is that node's proposal number. Both are zero if the leader proposed the
+/// entry itself.
 ///
 /// A level 1 header has 12 bytes and neither of these two fields. Its first byte is the leading
 /// zero of an eight-byte timestamp.

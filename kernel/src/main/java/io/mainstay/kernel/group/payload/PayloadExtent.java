@@ -120,8 +120,8 @@ final class PayloadExtent implements PayloadRecord {
                 : inMemory;
     }
 
-    /// See [PayloadStore#unchecked]. Supported only for a batch with one entry: locating entries
-    /// among several requires reading the whole batch.
+    /// See [io.mainstay.kernel.group.PayloadStore#unchecked]. Supported only for a batch with one
+    /// entry: locating entries among several requires reading the whole batch.
     @Override
     public @Nullable UncheckedRange unchecked(Journal journal, long address, int bytes) {
         int overhead = batchBytes - (int) (end - start);

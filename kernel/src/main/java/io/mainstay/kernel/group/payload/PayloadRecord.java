@@ -34,7 +34,7 @@ public sealed interface PayloadRecord extends PayloadSpan permits PayloadExtent,
     /// Loads the record's content from memory or from the journal, which verifies its checksum.
     Content load(Journal journal) throws IOException;
 
-    /// See [PayloadStore#unchecked].
+    /// See [io.mainstay.kernel.group.PayloadStore#unchecked].
     @Nullable UncheckedRange unchecked(Journal journal, long address, int bytes);
 
     static ByteBuffer read(PayloadRecord journalRecord, Journal journal) throws IOException {

@@ -18,8 +18,9 @@ public record PayloadTransferRange(
         long releaseOffset,
         JournalPayloadStore payloads) {
 
-    /// Reads the payloads into a response to [SnapshotServer#PAYLOADS]. Blocks, so do not call it
-    /// on a kernel thread.
+    /// Reads the payloads into a response to
+    /// [io.mainstay.kernel.group.snapshot.SnapshotServer#PAYLOADS]. Blocks, so do not call it on a
+    /// kernel thread.
     ///
     /// @param max max bytes of the block, unless a single payload is larger
     /// @param localOnly whether to read only the local disk, without falling back to other replicas
@@ -52,7 +53,8 @@ public record PayloadTransferRange(
         return encodeResponse(reached, block, blockOffset);
     }
 
-    /// Encodes the response to [SnapshotServer#PAYLOADS] and [SnapshotServer#REPAIR].
+    /// Encodes the response to [io.mainstay.kernel.group.snapshot.SnapshotServer#PAYLOADS] and
+    /// [io.mainstay.kernel.group.snapshot.SnapshotServer#REPAIR].
     public static ByteBuffer encodeResponse(
             long reached, PayloadBlock.Builder block, long blockOffset) {
         ByteBuffer encoded = block.isEmpty() ? ByteBuffer.allocate(0) : block.encode(blockOffset);

@@ -7,7 +7,7 @@ public interface RelocationSource {
     /// is none or the group is fenced.
     long oldestPayloadPosition(long fallback);
 
-    /// See [StateMachine#livePayloadBytes()].
+    /// See [io.mainstay.kernel.group.StateMachine#livePayloadBytes()].
     long livePayloadBytes();
 
     /// Finds the live payloads in the oldest records. Releases the records if there are none.

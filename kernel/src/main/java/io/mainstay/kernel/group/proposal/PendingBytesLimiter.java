@@ -43,7 +43,7 @@ public final class PendingBytesLimiter {
         }
     }
 
-    /// See [CommandBatcher#hasCapacity].
+    /// See [io.mainstay.kernel.group.CommandBatcher#hasCapacity].
     public boolean hasCapacity(Runnable onCapacity) {
         if (!throttled && bytes.get() <= max / 2) {
             return true;

@@ -17,8 +17,8 @@ public final class PendingProposals {
     private final ProposalQueue queue;
     private final ConcurrentHashMap<Long, Pending> byOffset = new ConcurrentHashMap<>();
 
-    /// The offset after the last [Durability#LEADER_MEMORY] entry in the page cache, which a sole
-    /// voter may apply before the sync. Written by the driver.
+    /// The offset after the last [io.mainstay.kernel.group.Durability#LEADER_MEMORY] entry in the
+    /// page cache, which a sole voter may apply before the sync. Written by the driver.
     private volatile long memoryOnlyEnd;
 
     /// @param term the term of the append; an entry of another term at its offset means that the

@@ -16,8 +16,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Forwards the proposals that are [submitted][RaftGroup#submit] on this replica to the leader, and
-/// tracks them until they are applied locally.
+/// Forwards the proposals that are [submitted][io.mainstay.kernel.group.RaftGroup#submit] on this
+/// replica to the leader, and tracks them until they are applied locally.
 ///
 /// ```
 /// submit → (no leader: wait) → sent to the leader of a term → its entry is applied here: completed

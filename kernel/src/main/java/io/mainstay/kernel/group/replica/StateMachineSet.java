@@ -36,7 +36,7 @@ public final class StateMachineSet {
     /// Whether commands and sections of other state machines are skipped.
     private final boolean ignoreOthers;
 
-    /// See [RaftGroups#limitFormatLevel].
+    /// See [io.mainstay.kernel.group.RaftGroups#limitFormatLevel].
     private IntSupplier level = () -> FormatLevel.NEWEST;
 
     public StateMachineSet(List<StateMachine<?, ?>> machines) {

@@ -21,7 +21,8 @@ final class AsyncSnapshot {
     /// Log bytes since the previous snapshot.
     final long logBytes;
 
-    /// The value of [StateMachineSet#payloadsNeededFrom] at the snapshot's offset.
+    /// The value of [io.mainstay.kernel.group.replica.StateMachineSet#payloadsNeededFrom] at the
+    /// snapshot's offset.
     final long payloadsFrom;
 
     private volatile boolean cancelled;

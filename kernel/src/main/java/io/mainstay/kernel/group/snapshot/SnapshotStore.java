@@ -125,8 +125,9 @@ public final class SnapshotStore implements SnapshotManifests {
     ///
     /// @param timeMs the timestamp of the last entry; the next leader's time continues from it
     /// @param entryBytes total bytes of all entries up to the snapshot, which is the next payload
-    ///     address, see [PayloadStore]
-    /// @param machines the state machines' sections, see [StateMachineSet]
+    ///     address, see [io.mainstay.kernel.group.PayloadStore]
+    /// @param machines the state machines' sections, see
+    ///     [io.mainstay.kernel.group.replica.StateMachineSet]
     public record State(long timeMs, long entryBytes, ByteBuffer machines) {}
 
     /// Writes the state file: timestamp (8 bytes), entry bytes (8 bytes), sections, and a CRC32C of

@@ -47,13 +47,15 @@ public record RaftFrame(
 
     public static final byte LEADER_CHECK_RESPONSE = 4;
 
-    /// A forwarded proposal, see [ProposalForwarder]. The correlation id field holds its term.
+    /// A forwarded proposal, see [io.mainstay.kernel.group.proposal.ProposalForwarder]. The
+    /// correlation id field holds its term.
     public static final byte PROPOSAL = 5;
 
     /// The leader of that term rejected the proposal.
     public static final byte PROPOSAL_REJECTED = 6;
 
-    /// A follower requests the read index from its leader, see [FollowerReadIndex].
+    /// A follower requests the read index from its leader, see
+    /// [io.mainstay.kernel.group.engine.FollowerReadIndex].
     public static final byte READ_INDEX_REQUEST = 7;
 
     public static final byte READ_INDEX_RESPONSE = 8;
