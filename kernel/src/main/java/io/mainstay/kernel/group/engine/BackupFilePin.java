@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 ///
 /// A snapshot that was already in progress may still complete, with all its files, and replace the
 /// previous one.
-public final class BackupFilePin {
+final class BackupFilePin {
 
     private final Journal journal;
     private final WorkSignal driverSignal;
@@ -22,13 +22,13 @@ public final class BackupFilePin {
     /// Set between two iterations of the apply thread.
     private volatile boolean pinned;
 
-    public BackupFilePin(Journal journal, WorkSignal driverSignal, WorkSignal applySignal) {
+    BackupFilePin(Journal journal, WorkSignal driverSignal, WorkSignal applySignal) {
         this.journal = journal;
         this.driverSignal = driverSignal;
         this.applySignal = applySignal;
     }
 
-    public boolean isPinned() {
+    boolean isPinned() {
         return pinned;
     }
 
@@ -36,7 +36,7 @@ public final class BackupFilePin {
     /// call it on a kernel thread.
     ///
     /// @throws IOException if another backup has pinned them
-    public Closeable pin() throws IOException {
+    Closeable pin() throws IOException {
         if (!inUse.compareAndSet(false, true)) {
             throw new IOException("a backup of this node is already in progress");
         }

@@ -161,13 +161,13 @@ public final class EngineAccess {
     }
 
     /// Ids of the voters of the latest voter set in the log.
-    public static Set<Integer> voters(KafkaRaftClient<?> client) {
+    static Set<Integer> voters(KafkaRaftClient<?> client) {
         return controlRecords(client).lastVoterSet().voterIds();
     }
 
     /// Whether the message is a BeginQuorumEpoch response from a node that has stopped being a
     /// voter since the request. Such a response makes the leader throw.
-    public static boolean isFromFormerVoter(RaftMessage message, KafkaRaftClient<?> client) {
+    static boolean isFromFormerVoter(RaftMessage message, KafkaRaftClient<?> client) {
         return message instanceof RaftResponse.Inbound response
                 && response.data() instanceof BeginQuorumEpochResponseData
                 && !voters(client).contains(response.source().id());
@@ -182,8 +182,7 @@ public final class EngineAccess {
     ///
     /// @param candidate the node that requests the vote
     /// @param nowMs the time on the engine's clock
-    public static void forgetUnreachableLeader(
-            KafkaRaftClient<?> client, int candidate, long nowMs) {
+    static void forgetUnreachableLeader(KafkaRaftClient<?> client, int candidate, long nowMs) {
         QuorumState quorum = quorum(client);
         if (quorum.isFollower()) {
             FollowerState follower = quorum.followerStateOrThrow();
@@ -219,7 +218,7 @@ public final class EngineAccess {
     ///
     /// @param end the new end offset of the log, or -1 if the log was reset to a snapshot, which
     ///     the reader must then load
-    public static void rewindControlRecords(KafkaRaftClient<?> client, long end) {
+    static void rewindControlRecords(KafkaRaftClient<?> client, long end) {
         rewindControlRecords(controlRecords(client), end);
     }
 
@@ -229,7 +228,7 @@ public final class EngineAccess {
 
     /// Advances the engine's control record reader over a range without control records. Otherwise
     /// the log would have to build a placeholder batch for each of its reads.
-    public static void skipControlRecords(KafkaRaftClient<?> client, long from, long to) {
+    static void skipControlRecords(KafkaRaftClient<?> client, long from, long to) {
         KRaftControlRecordStateMachine records = controlRecords(client);
         if ((long) NEXT_OFFSET.getVolatile(records) == from) {
             NEXT_OFFSET.setVolatile(records, to);
@@ -294,7 +293,7 @@ public final class EngineAccess {
     }
 
     @SuppressWarnings("unchecked")
-    public static KafkaRaftClient<ByteBuffer> newClient(
+    static KafkaRaftClient<ByteBuffer> newClient(
             int nodeId,
             Uuid directoryId,
             NetworkChannel channel,

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 
 /// The clock of one raft engine. It measures only timeouts, so it is monotonic and ignores changes
 /// of the wall clock. Confined to the driver thread.
-public final class EngineClock implements Time {
+final class EngineClock implements Time {
 
     private final Clock clock;
     private final int fetchTimeoutMs;
@@ -26,7 +26,7 @@ public final class EngineClock implements Time {
     /// @param fetchTimeoutMs how long a follower waits for its leader
     /// @param timeoutFactor how many times slower than the system clock this clock runs, which
     ///     stretches all timeouts
-    public EngineClock(Clock clock, int fetchTimeoutMs, IntSupplier timeoutFactor) {
+    EngineClock(Clock clock, int fetchTimeoutMs, IntSupplier timeoutFactor) {
         this.timeoutFactor = timeoutFactor;
         this.readAtNanos = clock.nanoTime();
         this.clock = clock;

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 
 /// The raft engine's inbound message queue. It never blocks, but records how long the engine wanted
 /// to wait, so that one thread can drive many groups. Confined to the driver thread.
-public final class EngineMessageQueue implements RaftMessageQueue {
+final class EngineMessageQueue implements RaftMessageQueue {
 
     private final Queue<QueueEntry> messages = new ArrayDeque<>();
     private Predicate<RaftMessage> dropFilter = message -> false;
@@ -21,7 +21,7 @@ public final class EngineMessageQueue implements RaftMessageQueue {
     private long timeoutMs;
 
     /// Sets the filter for messages to drop. It is evaluated when a message is polled.
-    public void setDropFilter(Predicate<RaftMessage> filter) {
+    void setDropFilter(Predicate<RaftMessage> filter) {
         dropFilter = filter;
     }
 

@@ -1,6 +1,7 @@
 package io.mainstay.kernel.group.engine;
 
 import io.mainstay.common.Check;
+
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -99,5 +100,4 @@ final class FenceState {
         rebuilds++;
         return true;
     }
-
 }

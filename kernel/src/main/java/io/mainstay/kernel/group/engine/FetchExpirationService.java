@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 /// Timeouts of equal length expire together across all raft groups, at multiples of that length.
 /// Idle nodes therefore wake each other a few times per second in total, not per group. A wait
 /// lasts between 0.25 and 1.25 times the requested timeout. Confined to the driver thread.
-public final class FetchExpirationService implements ExpirationService {
+final class FetchExpirationService implements ExpirationService {
 
     private final Clock clock;
     private final PriorityQueue<Waiting> waiting =
@@ -25,7 +25,7 @@ public final class FetchExpirationService implements ExpirationService {
                             .thenComparingLong(Waiting::sequence));
     private long sequence;
 
-    public FetchExpirationService(Clock clock) {
+    FetchExpirationService(Clock clock) {
         this.clock = clock;
     }
 

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 ///
 /// One request is in flight at a time and serves all reads that arrived before it. Confined to the
 /// driver thread.
-public final class FollowerReadIndex {
+final class FollowerReadIndex {
 
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -79,7 +79,7 @@ public final class FollowerReadIndex {
     }
 
     /// Handles the leader's response, which has the read index.
-    public void onResponse(RaftFrame response) {
+    void onResponse(RaftFrame response) {
         if (response.incarnation() != incarnation
                 || response.correlationId() != requestId
                 || inFlight.isEmpty()) {
@@ -93,7 +93,7 @@ public final class FollowerReadIndex {
     }
 
     /// Handles a read index request from a follower that considers this replica the leader.
-    public void onRequest(int node, RaftFrame frame) {
+    void onRequest(int node, RaftFrame frame) {
         int id = frame.correlationId();
         long from = frame.incarnation();
         Runnable ready =

@@ -88,7 +88,7 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
     /// The end of the journal when the last snapshot was taken.
     private long snapshotAt;
 
-    public GroupEngine(
+    GroupEngine(
             LocalGroup group,
             EngineMessageQueue queue,
             KafkaRaftClient<ByteBuffer> client,
@@ -118,7 +118,7 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
     }
 
     /// Runs one iteration; returns the nanoseconds until the next one is due.
-    public long tick() {
+    long tick() {
         if (group.isFenced()) {
             // Proposals that were appended while another thread fenced the group still need an
             // outcome.
@@ -400,7 +400,7 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
 
     /// Called when a snapshot's state is durable. The snapshot is completed once its entries are
     /// synced too.
-    public void onSnapshotWritten(OffsetAndEpoch id, long timeMs) {
+    void onSnapshotWritten(OffsetAndEpoch id, long timeMs) {
         long position = group.log.positionAfter(id.offset() - 1);
         pendingSnapshots.add(
                 new PendingSnapshot(id, timeMs, group.rules.snapshotSyncPosition(position)));

@@ -30,7 +30,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 ///
 /// @param snapshotFetchInFlight whether a snapshot chunk is being fetched from another node; all
 ///     groups share this limit of one
-public record GroupFactory(
+record GroupFactory(
         RaftGroupsConfig config,
         Platform platform,
         Journal journal,
@@ -45,7 +45,7 @@ public record GroupFactory(
         AtomicBoolean snapshotFetchInFlight) {
 
     /// Creates empty storage, into which the caller replays the journal.
-    public GroupStorage newStorage(int id) throws IOException {
+    GroupStorage newStorage(int id) throws IOException {
         return GroupStorage.open(
                 id,
                 identity.nodeId(),
@@ -56,7 +56,7 @@ public record GroupFactory(
                 wiring);
     }
 
-    public LocalGroup newGroup(GroupStorage storage) {
+    LocalGroup newGroup(GroupStorage storage) {
         return new LocalGroup(
                 GroupInfo.of(storage.id()),
                 identity.nodeId(),
@@ -75,7 +75,7 @@ public record GroupFactory(
                 applySignal);
     }
 
-    public GroupApplier newApplier(
+    GroupApplier newApplier(
             LocalGroup group,
             GroupStorage storage,
             StateMachineSet machines,
@@ -92,7 +92,7 @@ public record GroupFactory(
                 applySignal::wake);
     }
 
-    public GroupEngine newEngine(LocalGroup group, GroupStorage storage) {
+    GroupEngine newEngine(LocalGroup group, GroupStorage storage) {
         storage.payloads()
                 .setRepair(
                         new PayloadRepair(

@@ -79,7 +79,7 @@ public final class GroupRebuilder {
     /// @param applier the group's initial applier
     /// @param rebuildPermit shared by all groups of the node, to limit the disk load to one replay
     ///     at a time
-    public GroupRebuilder(
+    GroupRebuilder(
             LocalGroup group,
             GroupFactory factory,
             StateMachineSet machines,

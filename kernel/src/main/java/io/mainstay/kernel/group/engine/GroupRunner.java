@@ -27,7 +27,7 @@ public final class GroupRunner implements SnapshotServer.Replica {
     private long dueAt;
     private long idleUntil;
 
-    public GroupRunner(
+    GroupRunner(
             LocalGroup group,
             GroupEngine engine,
             GroupApplier applier,

@@ -119,14 +119,14 @@ public record GroupStorage(
     /// Whether an earlier release, which does not know this kind of group, ran on the directory. It
     /// deletes the group's snapshots and releases its records. No data is lost: the group accepts
     /// no writes until all nodes support it.
-    public boolean wasDeletedByEarlierRelease() {
+    boolean wasDeletedByEarlierRelease() {
         return GroupKind.of(id) == GroupKind.SINGLE
                 && snapshots.latest().isEmpty()
                 && log.startOffset() > 0;
     }
 
     /// Discards the log and the payloads, as if the group had never been hosted here.
-    public void reset() {
+    void reset() {
         log.resetToSnapshot(SnapshotStore.INITIAL);
         payloads.discardAll();
     }
@@ -134,7 +134,7 @@ public record GroupStorage(
     /// Writes the initial voter set at a node's first start, as the snapshot before the first
     /// entry. A standalone node has one voter; storing it lets the group grow later without
     /// reformatting.
-    public void bootstrapIfNew(InitialVoters initialVoters) {
+    void bootstrapIfNew(InitialVoters initialVoters) {
         if (snapshots.latest().isEmpty()) {
             writeInitialSnapshot(SnapshotStore.INITIAL, initialVoters);
         }

@@ -24,7 +24,7 @@ public record InitialVoters(List<Voter> all) {
 
     /// Returns the placeholder address of a joined node in voter sets. Links route by node id and
     /// know the real addresses, see [io.mainstay.kernel.group.transport.PeerLink#peers].
-    public static InetSocketAddress addressOf(int node) {
+    static InetSocketAddress addressOf(int node) {
         return InetSocketAddress.createUnresolved("node-" + node, node);
     }
 
@@ -67,7 +67,7 @@ public record InitialVoters(List<Voter> all) {
     /// Returns the id of the node at that address, or -1.
     ///
     /// @param peers ids of the nodes that this one has links to
-    public int idOf(String host, int port, List<Integer> peers) {
+    int idOf(String host, int port, List<Integer> peers) {
         if (host.equals(ANY_PEER)) {
             return peers.isEmpty() ? -1 : peers.get(port % peers.size());
         }
@@ -80,7 +80,7 @@ public record InitialVoters(List<Voter> all) {
     }
 
     /// Returns the endpoints of `node`.
-    public Endpoints endpointsOf(int node) {
+    Endpoints endpointsOf(int node) {
         return all.stream()
                 .filter(voter -> voter.id == node)
                 .findFirst()
@@ -89,7 +89,7 @@ public record InitialVoters(List<Voter> all) {
     }
 
     /// Returns the addresses that a replica contacts when it knows no leader.
-    public List<InetSocketAddress> bootstrapAddresses() {
+    List<InetSocketAddress> bootstrapAddresses() {
         return all.size() == 1 ? ANY_PEER_ADDRESSES : all.stream().map(Voter::address).toList();
     }
 

@@ -24,7 +24,7 @@ import java.util.List;
 /// many groups receive chunks.
 ///
 /// Confined to the apply thread.
-public final class LargeCommandReader {
+final class LargeCommandReader {
 
     private final JournalRaftLog log;
     private final Journal journal;
@@ -38,7 +38,7 @@ public final class LargeCommandReader {
     private long payloadAddress;
     private int payloadBytes;
 
-    public LargeCommandReader(
+    LargeCommandReader(
             JournalRaftLog log, Journal journal, StateMachineSet machines, LargeCommands layout) {
         this.log = log;
         this.journal = journal;
@@ -47,26 +47,26 @@ public final class LargeCommandReader {
     }
 
     /// Whether chunks were applied whose last entry may still come.
-    public boolean isIncomplete() {
+    boolean isIncomplete() {
         return !chunks.isEmpty();
     }
 
     /// A leader completes a command in its own term or never.
-    public void onBatch(int batchTerm) {
+    void onBatch(int batchTerm) {
         if (batchTerm != term) {
             term = batchTerm;
             discard();
         }
     }
 
-    public void discard() {
+    void discard() {
         chunks.clear();
         payloadBytes = 0;
     }
 
     /// Like [StateMachineSet#apply], for an entry that [belongs to a large
     /// command][LogEntryCodec#isLarge].
-    public boolean apply(
+    boolean apply(
             long offset,
             long address,
             ByteBuffer entry,

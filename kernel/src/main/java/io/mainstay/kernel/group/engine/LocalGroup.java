@@ -118,7 +118,6 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     /// Set when payloads were released and the driver has not yet released their journal records.
     final AtomicBoolean payloadsReleased = new AtomicBoolean();
 
-
     private final PayloadStore payloadStore;
     private final LargeCommands largeCommands;
 
@@ -454,7 +453,6 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
         fenceState.fence(new Fence(description, cause, -1, true));
     }
 
-
     @Override
     public boolean isFenced() {
         return fenceState.current() != null;
@@ -490,7 +488,6 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
         return newerFormat;
     }
 
-
     public @Nullable Fence fence() {
         return fenceState.current();
     }
@@ -498,7 +495,6 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     public long rebuilds() {
         return fenceState.rebuilds();
     }
-
 
     /// Switches to the rebuilt log and payloads, as after a node restart. The group is still
     /// fenced. Driver thread only.
@@ -509,7 +505,6 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
         leader = -1;
         proposals.pending().setMemoryOnlyEnd(0);
     }
-
 
     /// See [io.mainstay.kernel.group.RaftGroups#limitFormatLevel].
     public void limitFormatLevel(IntSupplier level) {

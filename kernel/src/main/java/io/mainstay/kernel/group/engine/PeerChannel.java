@@ -50,7 +50,7 @@ import java.util.concurrent.TimeUnit;
 ///
 /// A request to an unreachable node completes with an error response. An exception would make the
 /// engine wait for its whole request timeout.
-public final class PeerChannel implements NetworkChannel {
+final class PeerChannel implements NetworkChannel {
 
     /// Interval of the zero-byte snapshot fetches that act as heartbeats, see [SnapshotFetcher].
     private static final long EMPTY_FETCH_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -83,7 +83,7 @@ public final class PeerChannel implements NetworkChannel {
     /// The preferred next leader when this replica resigns, or -1.
     private int successor = -1;
 
-    public PeerChannel(
+    PeerChannel(
             LocalGroup group,
             JournalStateStore store,
             RaftOutbox outbox,
@@ -103,17 +103,17 @@ public final class PeerChannel implements NetworkChannel {
         this.notifyPolicy = new CommitNotifyPolicy(group.info.kind());
     }
 
-    public void attach(KafkaRaftClient<ByteBuffer> engine) {
+    void attach(KafkaRaftClient<ByteBuffer> engine) {
         client = engine;
     }
 
     /// Returns the log end offset of another replica according to its last fetch, or -1 if it has
     /// not fetched.
-    public long fetchOffsetOf(int node) {
+    long fetchOffsetOf(int node) {
         return fetchOffsets.getOrDefault(node, -1L);
     }
 
-    public void setSuccessor(int node) {
+    void setSuccessor(int node) {
         successor = node;
     }
 
@@ -226,7 +226,7 @@ public final class PeerChannel implements NetworkChannel {
 
     /// Fails the in-flight request to `node` after a disconnect, so that the engine retries or
     /// picks another node.
-    public void onDisconnected(int node) {
+    void onDisconnected(int node) {
         InFlightRequest pending = inFlight.remove(node);
         if (pending != null) {
             pending.future.complete(unreachable(pending.request));
@@ -271,7 +271,7 @@ public final class PeerChannel implements NetworkChannel {
     }
 
     /// Runs before the engine is polled; returns the nanoseconds until the next call is due.
-    public long tick() {
+    long tick() {
         long wait = snapshotFetcher.tick();
         long now = group.clock.nanoTime();
         while (!delayedResponses.isEmpty() && delayedResponses.element().at - now <= 0) {
@@ -297,7 +297,7 @@ public final class PeerChannel implements NetworkChannel {
                 : Math.min(wait, delayedResponses.element().at - now);
     }
 
-    public boolean isWaitingForSync() {
+    boolean isWaitingForSync() {
         return snapshotFetcher.isWaitingForSync();
     }
 

@@ -31,7 +31,7 @@ public final class QuorumMembership {
     private final EngineClock time;
     private @Nullable LeadershipTransfer transfer;
 
-    public QuorumMembership(
+    QuorumMembership(
             LocalGroup group,
             KafkaRaftClient<ByteBuffer> client,
             PeerChannel channel,

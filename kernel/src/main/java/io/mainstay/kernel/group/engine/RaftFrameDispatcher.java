@@ -6,7 +6,7 @@ import io.mainstay.kernel.group.transport.RaftFrame;
 
 /// Dispatches a group's incoming frames to the components that talk to other nodes. Confined to the
 /// driver thread.
-public record RaftFrameDispatcher(
+record RaftFrameDispatcher(
         PeerChannel channel,
         ReadIndex reads,
         ProposalForwarder forwarder,
@@ -14,7 +14,7 @@ public record RaftFrameDispatcher(
         QuorumMembership membership,
         FetchExpirationService expirations) {
 
-    public void dispatch(int node, RaftFrame frame) {
+    void dispatch(int node, RaftFrame frame) {
         switch (frame.kind()) {
             case RaftFrame.REQUEST -> channel.onRequest(node, frame);
             case RaftFrame.RESPONSE -> channel.onResponse(node, frame);

@@ -134,7 +134,7 @@ public final class RaftScheduler {
         this.filePin = new BackupFilePin(journal, driverSignal, applySignal);
     }
 
-    public RaftOutbox outbox() {
+    RaftOutbox outbox() {
         return outbox;
     }
 

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 /// One round is in flight at a time and serves all reads that arrived before it started. The engine
 /// has no high watermark until an entry of the leader's own term is committed; reads wait until
 /// then.
-public final class ReadIndex {
+final class ReadIndex {
 
     static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -42,7 +42,7 @@ public final class ReadIndex {
     private @Nullable Round round;
     private int rounds;
 
-    public ReadIndex(
+    ReadIndex(
             LocalGroup group,
             KafkaRaftClient<ByteBuffer> client,
             Supplier<Set<Integer>> voters,
@@ -58,7 +58,7 @@ public final class ReadIndex {
         this.followerReads = new FollowerReadIndex(group, outbox, incarnation);
     }
 
-    public FollowerReadIndex followerReads() {
+    FollowerReadIndex followerReads() {
         return followerReads;
     }
 
@@ -68,7 +68,7 @@ public final class ReadIndex {
     }
 
     /// Whether this replica is the only voter. Any thread.
-    public boolean isOnlyVoter() {
+    boolean isOnlyVoter() {
         Set<Integer> all = voters.get();
         return all.size() == 1 && all.contains(group.nodeId);
     }
@@ -224,13 +224,13 @@ public final class ReadIndex {
 
     /// Confirms another node's leadership if this replica follows it in exactly that term. A
     /// replica that confirms has not sent a vote for a later term.
-    public void onLeaderCheckRequest(int node, RaftFrame request) {
+    void onLeaderCheckRequest(int node, RaftFrame request) {
         var leader = client.leaderAndEpoch();
         boolean follows = leader.epoch() == request.body().getInt() && leader.isLeader(node);
         outbox.sendResponse(node, request.leaderCheckResponse(follows), 0);
     }
 
-    public void onLeaderCheckResponse(int node, RaftFrame response) {
+    void onLeaderCheckResponse(int node, RaftFrame response) {
         if (round != null
                 && response.incarnation() == incarnation
                 && response.correlationId() == round.id

@@ -25,7 +25,7 @@ public final class SnapshotLoadPolicy {
     /// Loads the latest snapshot; returns the failure, or `null` on success.
     ///
     /// @throws IOException if a later release wrote the snapshot
-    public static @Nullable Throwable restore(GroupApplier applier) throws IOException {
+    static @Nullable Throwable restore(GroupApplier applier) throws IOException {
         try {
             applier.restore();
             return null;
@@ -42,7 +42,7 @@ public final class SnapshotLoadPolicy {
     /// Fences the group until the next start. Its engine must exist, so that the voters are known.
     ///
     /// @throws IOException if the node must not start without the group
-    public static void fence(LocalGroup group, Throwable cause) throws IOException {
+    static void fence(LocalGroup group, Throwable cause) throws IOException {
         boolean corrupt = cause instanceof IOException;
         if (group.info.kind() == GroupKind.META || (corrupt && !group.soleVoter)) {
             throw corrupt ? (IOException) cause : loadFailure(group, cause);

@@ -166,7 +166,7 @@ public final class WorkSignal {
         thread = Thread.currentThread();
     }
 
-    public void wake() {
+    void wake() {
         InlineWorker worker = inlineWorkers.get();
         if (worker == null || !worker.tryClaim()) {
             wakeThread();
@@ -226,7 +226,7 @@ public final class WorkSignal {
     }
 
     /// Runs a short task on the calling thread, between iterations.
-    public void runExclusively(Runnable task) {
+    void runExclusively(Runnable task) {
         workLock.lock();
         try {
             task.run();

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record ProposalAdmission(ProposalTarget group, ProposalQueue queue, long maxPendingBytes) {
 
     /// Returns a rejection if this replica can neither append nor forward the proposal, else null.
-    public ProposalOutcome.@Nullable Rejected checkAvailable(Proposal proposal) {
+    ProposalOutcome.@Nullable Rejected checkAvailable(Proposal proposal) {
         if (group.journal().hasFailed()) {
             return new ProposalOutcome.Rejected(
                     Reason.JOURNAL_FAILED,
@@ -44,7 +44,7 @@ public record ProposalAdmission(ProposalTarget group, ProposalQueue queue, long 
     }
 
     /// Returns a rejection if this replica cannot append the proposal, else null.
-    public ProposalOutcome.@Nullable Rejected checkAppend(Proposal proposal, boolean freeing) {
+    ProposalOutcome.@Nullable Rejected checkAppend(Proposal proposal, boolean freeing) {
         ProposalOutcome.Rejected rejection = checkAvailable(proposal);
         if (rejection != null) {
             return rejection;
@@ -85,7 +85,7 @@ public record ProposalAdmission(ProposalTarget group, ProposalQueue queue, long 
         return null;
     }
 
-    public ProposalOutcome.Rejected unavailable() {
+    ProposalOutcome.Rejected unavailable() {
         return new ProposalOutcome.Rejected(
                 Reason.UNAVAILABLE,
                 "raft group " + group.name() + (group.isFenced() ? " is fenced" : " is stopping"));

@@ -72,7 +72,7 @@ public final class ProposalForwarder {
     }
 
     /// Adds a proposal. Any thread.
-    public void add(Proposal proposal, boolean freeing) {
+    void add(Proposal proposal, boolean freeing) {
         if (!freeing && bytes.get() + proposal.bytes() > maxBytes) {
             reject(
                     proposal,

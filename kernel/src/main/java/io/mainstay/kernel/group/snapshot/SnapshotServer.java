@@ -30,7 +30,7 @@ public final class SnapshotServer implements BulkLink.Handler {
     /// request:  type (1) | group (4) | snapshot offset (8) | snapshot epoch (4) | arguments
     /// LENGTH    → total entry bytes of the snapshot (8)
     /// PAYLOADS  from address (8) | to address (8) | max span to examine (8) | max response bytes (4)
-    ///           → end address of the response (8) | a PayloadBlock, or nothing if no payload is live
+    ///           → end address of the response (8) | a PayloadBlock, or nothing if none is live
     /// FILES     → the name and size of each file; the files are pinned for a few seconds
     /// FILE      name | from position (8) → the bytes from that position
     /// REPAIR    like PAYLOADS, for a replica with corrupt payloads; reads only the local disk
