@@ -1,5 +1,5 @@
-// Writes down, in the format of sha256sum, what the page was built from (sources.sha256) and what came out
-// (files.sha256). A test compares both with the files; the server reads the second to know what to serve.
+// Writes the checksums of the sources (sources.sha256) and of the build output (files.sha256) in
+// sha256sum format. A test verifies both. The server serves the files listed in the second.
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, relative, sep } from "node:path";
@@ -7,13 +7,13 @@ import { join, relative, sep } from "node:path";
 const sources = import.meta.dirname;
 const page = join(sources, "../src/main/resources/console");
 
-function list(folder, isMeant) {
-  return readdirSync(folder, { recursive: true, withFileTypes: true })
+function list(directory, isIncluded) {
+  return readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
-    .map((entry) => relative(folder, join(entry.parentPath, entry.name)).split(sep).join("/"))
-    .filter(isMeant)
+    .map((entry) => relative(directory, join(entry.parentPath, entry.name)).split(sep).join("/"))
+    .filter(isIncluded)
     .sort()
-    .map((path) => `${sha256(join(folder, path))}  ${path}\n`)
+    .map((path) => `${sha256(join(directory, path))}  ${path}\n`)
     .join("");
 }
 

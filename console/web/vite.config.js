@@ -1,6 +1,6 @@
 import { defineConfig } from "vite";
 
-// A node to look at while working on the page: `npm run dev`, and the page's calls go there.
+// `npm run dev` proxies API requests to this node.
 const node = process.env.MAINSTAY_URL ?? "http://127.0.0.1:8700";
 
 export default defineConfig({
@@ -10,10 +10,10 @@ export default defineConfig({
     outDir: "../src/main/resources/console",
     emptyOutDir: true,
     target: "es2022",
-    // Nothing may be written into the page as data: or inline, its content security policy forbids both.
+    // The content security policy forbids data: URLs and inline code.
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
-    // The licences of what is bundled ask to go with it.
+    // The licenses of the bundled libraries must be distributed with them.
     license: { fileName: "licenses.md" },
   },
   server: { proxy: { "/api": node } },

@@ -5,7 +5,7 @@ import { Field, textOf } from "./forms";
 import { live } from "./live";
 import { Told } from "./told";
 
-/** Everybody changes their own password. */
+/** The form for changing the signed-in user's password. */
 export function Account() {
   const [told, setTold] = useState("");
   const [problem, setProblem] = useState("");
@@ -19,10 +19,10 @@ export function Account() {
       await api.changePassword(user, textOf(fields, "password"), textOf(fields, "current"));
       form.reset();
       if (live.session?.session) {
-        // The old session ended with the old password.
+        // Changing the password ended the previous session.
         await live.signIn(user, textOf(fields, "password"));
       }
-      setTold("Your password is changed. Tokens stay as they are.");
+      setTold("Password changed. Your tokens remain valid.");
     } catch (failure) {
       setProblem(sentence(failure));
     }
@@ -31,7 +31,7 @@ export function Account() {
     <>
       <Told text={told} />
       <form class="panel plain-form" onSubmit={submit}>
-        <Field label="Present password" name="current" type="password" required />
+        <Field label="Current password" name="current" type="password" required />
         <Field label="New password" name="password" type="password" required />
         {problem !== "" && (
           <p class="bad" role="alert">
@@ -40,7 +40,7 @@ export function Account() {
         )}
         <div class="buttons">
           <button type="submit" class="primary">
-            Change
+            Change password
           </button>
         </div>
       </form>

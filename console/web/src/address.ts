@@ -1,13 +1,13 @@
 import { useEffect, useReducer } from "preact/hooks";
 
-/** What the address says behind `#/`: the names of what is looked at and, behind `?`, how it is shown. */
+/** The parsed URL hash: the path segments after `#/`, and the view parameters after `?`. */
 export interface Place {
   names: string[];
   shown: URLSearchParams;
 }
 
 const MOVED = "placechange";
-/** How each list was shown last, by its path: whoever comes back finds it so. */
+/** The last query of each path, so that a list keeps its view when the user returns to it. */
 const remembered = new Map<string, string>();
 
 function parts(): [path: string, query: string] {
@@ -41,9 +41,9 @@ export function usePlace(): Place {
 }
 
 /**
- * Shows the same in another way; an empty value leaves its name out.
+ * Updates the view parameters of the current path. An empty value removes its parameter.
  *
- * @param step whether Back undoes it: letters of a search are no steps
+ * @param step whether to add a browser history entry; false for keystrokes in a search field
  */
 export function showAs(changes: Record<string, string>, step: boolean) {
   const [path, query] = parts();
@@ -71,28 +71,28 @@ function pathOf(names: string[]): string {
   return names.map(encodeURIComponent).join("/");
 }
 
-/** An address within this page. */
+/** Builds a link to a console page. */
 export function link(page: string, ...names: string[]): string {
   return "#/" + pathOf([page, ...names]);
 }
 
-/** An address within this page, shown in a certain way. */
+/** Builds a link to a console page with view parameters. */
 export function linkAs(shown: Record<string, string>, page: string, ...names: string[]): string {
   const given = Object.entries(shown).filter(([, value]) => value !== "");
   return hashOf(pathOf([page, ...names]), new URLSearchParams(given));
 }
 
-/** Back to a list as it was left. */
+/** Builds a link back to a list, with its last view parameters. */
 export function linkBack(page: string, ...names: string[]): string {
   const path = pathOf([page, ...names]);
   return hashOf(path, new URLSearchParams(remembered.get(path) ?? ""));
 }
 
-/** Leads to another service, or to all, and leaves the list of services as it is. */
+/** Builds links to a service, or to all services, that keep the view of the service list. */
 export function useServiceLink(): (service?: string) => string {
   const kept = Object.fromEntries([...usePlace().shown].filter(([name]) => !name.startsWith(INSTANCES)));
   return (service) => (service === undefined ? linkAs(kept, "registry") : linkAs(kept, "registry", service));
 }
 
-/** Marks how the list of a service's instances is shown. */
+/** The prefix of the view parameters of a service's instance list. */
 export const INSTANCES = "i-";

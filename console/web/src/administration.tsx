@@ -17,13 +17,13 @@ const TITLES = {
 
 type Tab = keyof typeof TITLES;
 
-/** What each role may see; the node decides, this is for what the page offers. */
+/** The tabs shown to the user's role. The node enforces the permissions. */
 function tabs(): Tab[] {
   const all: Tab[] = live.isAdmin ? ["vhosts", "policies", "users", "definitions"] : ["vhosts", "policies"];
   return live.session?.user ? [...all, "account"] : all;
 }
 
-/** @param names of what is looked at, from the address: first the tab */
+/** @param names the URL's path segments, starting with the tab */
 export function Administration({ names }: { names: string[] }) {
   useLive();
   const offered = tabs();

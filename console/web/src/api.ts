@@ -1,4 +1,4 @@
-/** The admin API as this page reads it. */
+/** The console's admin API client. */
 import { nodeApi } from "./api/node";
 import { registryApi } from "./api/registry";
 import { usersApi } from "./api/users";

@@ -64,7 +64,7 @@ export function App() {
   );
 }
 
-/** @param names of what is looked at, from the address */
+/** @param names the URL's path segments after the page */
 function Content({ page, names }: { page: Name; names: string[] }) {
   const [first, second] = names;
   const vhost = first || DEFAULT_VHOST;
@@ -101,7 +101,7 @@ function Content({ page, names }: { page: Name; names: string[] }) {
 function Head({ page }: { page: Name }) {
   const { connection, overview, session } = useLive();
   const [theme, setTheme] = useTheme();
-  // On a phone the names of pages are longer than the screen.
+  // On a phone, the navigation bar is wider than the screen.
   useEffect(() => {
     document.querySelector("nav [aria-current]")?.scrollIntoView({ block: "nearest", inline: "center" });
   }, [page]);
@@ -115,7 +115,7 @@ function Head({ page }: { page: Name }) {
           document.getElementById("main")?.focus();
         }}
       >
-        Skip to the content
+        Skip to content
       </a>
       <span class="brand">Mainstay</span>
       {connection !== "signed-out" && (
@@ -134,7 +134,7 @@ function Head({ page }: { page: Name }) {
           {connection === "connecting" && <span class="status off">connecting</span>}
         </span>
         <label class="theme">
-          <span class="unseen">Colours</span>
+          <span class="unseen">Theme</span>
           <select value={theme} onChange={(event) => setTheme(event.currentTarget.value as Theme)}>
             <option value="system">System</option>
             <option value="light">Light</option>

@@ -12,17 +12,17 @@ import { plain, Text } from "./text";
 interface Props {
   vhost: string;
   title: string;
-  /** What is shown where there is none. */
+  /** The text to show if there are no bindings. */
   none: string;
   bindings: Page<Binding>;
-  /** The end of each binding that is not the page's own. */
+  /** The end of each binding to display. The page's resource is the other end. */
   other: "source" | "destination";
   tell: (what: string) => void;
-  /** What the page is about, if bindings are made here. */
+  /** The fixed end of new bindings, if they can be created here. */
   bind?: Partial<Binding>;
 }
 
-/** Bindings that leave an exchange, or lead to a queue or exchange. */
+/** Lists the bindings from an exchange, or to a queue or exchange. */
 export function Bindings({ vhost, title, none, bindings, other, tell, bind }: Props) {
   const [making, setMaking] = useState(false);
   const [ending, setEnding] = useState<Binding | null>(null);
@@ -47,7 +47,7 @@ export function Bindings({ vhost, title, none, bindings, other, tell, bind }: Pr
           <table class="stacks">
             <thead>
               <tr>
-                <th scope="col">{other === "source" ? "From exchange" : "To"}</th>
+                <th scope="col">{other === "source" ? "Source exchange" : "Destination"}</th>
                 <th scope="col">Routing key</th>
                 <th scope="col">Arguments</th>
                 {may && <th scope="col">{""}</th>}
@@ -72,7 +72,7 @@ export function Bindings({ vhost, title, none, bindings, other, tell, bind }: Pr
                       <button
                         type="button"
                         class="danger"
-                        aria-label={`Remove the binding of ${plain(each.destination)} with the key ${plain(each.routingKey)}`}
+                        aria-label={`Remove the binding of ${plain(each.destination)} with routing key ${plain(each.routingKey)}`}
                         onClick={() => setEnding(each)}
                       >
                         Remove…
@@ -87,31 +87,31 @@ export function Bindings({ vhost, title, none, bindings, other, tell, bind }: Pr
       )}
       {bindings.found > bindings.items.length && (
         <p class="faint">
-          The first {count(bindings.items.length)} of {count(bindings.found)}.
+          Showing the first {count(bindings.items.length)} of {count(bindings.found)}.
         </p>
       )}
       {making && bind !== undefined && <Bind vhost={vhost} of={bind} tell={tell} close={() => setMaking(false)} />}
       {ending !== null && (
         <Dialog
-          title="Remove the binding"
+          title="Remove binding"
           action="Remove"
           danger
           close={() => setEnding(null)}
           run={async () => {
             await api.unbind(vhost, ending);
-            tell("The binding is gone.");
+            tell("Binding removed.");
           }}
         >
           <p>
-            The exchange <Text value={ending.source} /> will no longer lead to the {ending.toExchange ? "exchange" : "queue"}{" "}
+            The exchange <Text value={ending.source} /> will no longer route to the {ending.toExchange ? "exchange" : "queue"}{" "}
             <Text value={ending.destination} />
             {ending.routingKey !== "" && (
               <>
                 {" "}
-                with the key <Text value={ending.routingKey} />
+                with routing key <Text value={ending.routingKey} />
               </>
             )}
-            . What is in queues stays.
+            . Messages already in queues are not affected.
           </p>
         </Dialog>
       )}
@@ -141,37 +141,37 @@ function Bind({ vhost, of, tell, close }: { vhost: string; of: Partial<Binding>;
       arguments: typedLines(textOf(fields, "arguments")),
     };
     const { changed } = await api.bind(vhost, binding);
-    const ends = `${plain(binding.source)} leads to ${plain(binding.destination)}`;
-    tell(changed === false ? `${ends} already, just so.` : `${ends} now.`);
+    const ends = `The binding from ${plain(binding.source)} to ${plain(binding.destination)}`;
+    tell(changed === false ? `${ends} already exists.` : `${ends} was created.`);
   };
   const { value: exchanges } = useFollowed("names of exchanges in " + vhost, () => api.exchanges(vhost, FIRST), 0);
   const { value: queues } = useFollowed("names of queues in " + vhost, () => api.queues(vhost, FIRST), 0);
   const names = (page: Page<{ name: string }> | null) => (page?.items ?? []).map((each) => each.name).filter((each) => each !== "");
   return (
-    <Dialog title="Bind" action="Bind" close={close} run={run}>
+    <Dialog title="New binding" action="Bind" close={close} run={run}>
       {of.source === undefined ? (
-        <Field label="From exchange" name="source" required offers={names(exchanges)} />
+        <Field label="Source exchange" name="source" required offers={names(exchanges)} />
       ) : (
         <p>
-          From the exchange <Text value={of.source} />
+          Source: exchange <Text value={of.source} />
         </p>
       )}
       {of.destination === undefined ? (
         <div class="pairs">
-          <Choice label="To a" name="kind" value="queue" choices={{ queue: "queue", exchange: "exchange" }} />
-          <Field label="Named" name="destination" required offers={names(queues)} />
+          <Choice label="Destination type" name="kind" value="queue" choices={{ queue: "queue", exchange: "exchange" }} />
+          <Field label="Destination" name="destination" required offers={names(queues)} />
         </div>
       ) : (
         <p>
-          To the {of.toExchange ? "exchange" : "queue"} <Text value={of.destination} />
+          Destination: {of.toExchange ? "exchange" : "queue"} <Text value={of.destination} />
         </p>
       )}
       <Field
         label="Routing key"
         name="routingKey"
-        note="At a topic exchange * stands for one word and # for any number of them; fanout and headers exchanges need none."
+        note="In a topic exchange, * matches one word and # matches zero or more. Fanout and headers exchanges need no key."
       />
-      <Field label="Arguments" name="arguments" rows={2} placeholder="name=value, one a line; for headers exchanges" />
+      <Field label="Arguments" name="arguments" rows={2} placeholder="name=value, one per line; for headers exchanges" />
     </Dialog>
   );
 }

@@ -7,7 +7,9 @@ import { Text } from "./text";
 const SHOWN = 50;
 const KINDS = { ADDED: "registered", MODIFIED: "changed", DELETED: "removed" };
 
-/** What happened since this page was opened, newest first; of one service if one is given. */
+/**
+ * Lists registry changes since the console was opened, newest first, optionally for one service.
+ */
 export function Changes({ service }: { service: string | null }) {
   const { changes } = useLive();
   const to = useServiceLink();
@@ -18,17 +20,17 @@ export function Changes({ service }: { service: string | null }) {
     <section aria-label="Changes">
       <h2>
         Changes
-        <small>{service === null ? "since this page was opened" : `of ${service} since this page was opened`}</small>
+        <small>{service === null ? "since this page was opened" : `to ${service} since this page was opened`}</small>
       </h2>
       {shown.length === 0 ? (
-        <p class="panel notice">None yet. An instance that registers, changes its status or leaves shows here at once.</p>
+        <p class="panel notice">No changes yet. Registrations, status changes and removals appear here as they happen.</p>
       ) : (
         <div class="panel scroll">
           <table class="stacks changes">
             <thead>
               <tr>
                 <th scope="col">Time</th>
-                <th scope="col">What</th>
+                <th scope="col">Change</th>
                 {service === null && <th scope="col">Service</th>}
                 <th scope="col">Instance</th>
                 <th scope="col">Status</th>

@@ -8,7 +8,7 @@ import { Text } from "./text";
 
 const EVERY_MS = 2_000;
 
-/** Clients with a session, at any node. */
+/** Lists the client sessions of all nodes. */
 export function ClientSessions() {
   const list = usePart("id");
   const { value, problem } = useFollowed("client sessions", api.clientSessions, 0, EVERY_MS);
@@ -24,18 +24,18 @@ export function ClientSessions() {
     timeout: (each) => each.timeoutMs,
   });
   return value.total === 0 ? (
-    <p class="panel notice">No client has a session.</p>
+    <p class="panel notice">No sessions.</p>
   ) : (
     <>
       <div class="title">
         <p>
           {counted(value.total, "session")}
-          {value.total > value.items.length && `, the first ${count(value.items.length)} are shown`}
+          {value.total > value.items.length && `, showing the first ${count(value.items.length)}`}
         </p>
         <Search label="Find a session or client" value={list.part.name} onInput={list.find} />
       </div>
       {page.found === 0 ? (
-        <p class="panel notice">No session has this text in its number or address.</p>
+        <p class="panel notice">No session ID or client address matches the search.</p>
       ) : (
         <>
           <div class="panel scroll">
@@ -44,7 +44,7 @@ export function ClientSessions() {
                 <tr>
                   <Heading list={list} by="id">Session</Heading>
                   <Heading list={list} by="client">Client</Heading>
-                  <Heading list={list} by="timeout" number>Ends after silence of</Heading>
+                  <Heading list={list} by="timeout" number>Timeout</Heading>
                 </tr>
               </thead>
               <tbody>
@@ -58,7 +58,7 @@ export function ClientSessions() {
                     <td class="name">
                       <Client session={each} />
                     </td>
-                    <td class="number" data-label="ends after">{span(each.timeoutMs)}</td>
+                    <td class="number" data-label="timeout">{span(each.timeoutMs)}</td>
                   </tr>
                 ))}
               </tbody>
@@ -72,10 +72,10 @@ export function ClientSessions() {
 }
 
 function Client({ session }: { session: ASession }) {
-  return session.client === "" ? <span class="faint">not at this node</span> : <Text value={session.client} />;
+  return session.client === "" ? <span class="faint">not connected to this node</span> : <Text value={session.client} />;
 }
 
-/** One session: what ends with it and what it watches. */
+/** Shows a session with its ephemeral znodes and watches. */
 export function ClientSession({ id }: { id: string }) {
   const { value: session, gone, problem } = useFollowed("client session " + id, () => api.clientSession(id), 0, EVERY_MS);
   return (
@@ -85,7 +85,7 @@ export function ClientSession({ id }: { id: string }) {
       </a>
       <h2>Session {id}</h2>
       {gone ? (
-        <p class="panel notice">This session has ended, and its znodes and locks with it.</p>
+        <p class="panel notice">This session has ended. Its ephemeral znodes were deleted and its locks released.</p>
       ) : problem !== "" ? (
         <p class="panel notice">{problem}</p>
       ) : (
@@ -99,16 +99,16 @@ export function ClientSession({ id }: { id: string }) {
                 </dd>
               </div>
               <div>
-                <dt>Ends after silence of</dt>
+                <dt>Timeout</dt>
                 <dd>{span(session.timeoutMs)}</dd>
               </div>
               <div>
-                <dt>Connections so far</dt>
+                <dt>Total connections</dt>
                 <dd>{count(session.connections)}</dd>
               </div>
             </dl>
-            <Paths title="Znodes that end with it" total={session.znodeCount} paths={session.znodes} none="None." />
-            <Paths title="Watches at this node" total={session.watchCount} paths={session.watches} none="None." />
+            <Paths title="Ephemeral znodes" total={session.znodeCount} paths={session.znodes} none="None." />
+            <Paths title="Watches on this node" total={session.watchCount} paths={session.watches} none="None." />
           </>
         )
       )}
@@ -142,7 +142,7 @@ function Paths({ title, total, paths, none }: { title: string; total: number; pa
           </table>
         </div>
       )}
-      {total > paths.length && <p class="faint">The first {count(paths.length)} are shown.</p>}
+      {total > paths.length && <p class="faint">Showing the first {count(paths.length)}.</p>}
     </section>
   );
 }

@@ -12,7 +12,7 @@ import { FieldTable, Text } from "./text";
 const EVERY_MS = 1_000;
 const KINDS: Record<string, string> = { running: "ok", blocked: "warn" };
 
-/** Who is connected, to whichever node. */
+/** Lists the connections of all nodes. */
 export function Connections() {
   const list = usePart("connectedAtMs");
   const { value: page, problem } = useFollowed("connections " + JSON.stringify(list.part), () => api.connections(list.part), 0, EVERY_MS);
@@ -28,7 +28,7 @@ export function Connections() {
       ) : page === null ? null : page.total === 0 ? (
         <p class="panel notice">No AMQP client is connected.</p>
       ) : page.found === 0 ? (
-        <p class="panel notice">No connection has this text in its client, user or address.</p>
+        <p class="panel notice">No client, user or address matches the search.</p>
       ) : (
         <>
           <div class="panel scroll">
@@ -42,7 +42,7 @@ export function Connections() {
                   <Heading list={list} by="channels" number>Channels</Heading>
                   <th scope="col" class="number">From client</th>
                   <th scope="col" class="number">To client</th>
-                  <Heading list={list} by="connectedAtMs" number>Since</Heading>
+                  <Heading list={list} by="connectedAtMs" number>Age</Heading>
                 </tr>
               </thead>
               <tbody>
@@ -87,17 +87,17 @@ function Row({ connection }: { connection: AConnection }) {
       <td class="number" data-label="channels">{count(connection.channels)}</td>
       <td class="number" data-label="from client">{bytes(connection.bytesInRate)}/s</td>
       <td class="number" data-label="to client">{bytes(connection.bytesOutRate)}/s</td>
-      <td class="number" data-label="since">{ago(Date.now() - connection.connectedAtMs)}</td>
+      <td class="number" data-label="age">{ago(Date.now() - connection.connectedAtMs)}</td>
     </tr>
   );
 }
 
-/** One connection: what the client says of itself, its channels and their consumers. */
+/** Shows a connection with its client properties, channels and consumers. */
 export function Connection({ id }: { id: string }) {
   useTop();
   useLive();
   const { value: connection, gone } = useFollowed("connection " + id, () => api.connection(id), 0, EVERY_MS);
-  /** A channel's number; 0: the connection. */
+  /** The channel to close, or 0 for the whole connection. */
   const [closing, setClosing] = useState<number | null>(null);
   const may = live.mayChange && !gone;
   return (
@@ -130,14 +130,14 @@ export function Connection({ id }: { id: string }) {
               Channels<small>{count(connection.channelItems.length)}</small>
             </h2>
             {connection.channelItems.length === 0 ? (
-              <p class="panel notice">It has no channel.</p>
+              <p class="panel notice">No channels.</p>
             ) : (
               <div class="panel scroll">
                 <table class="channels">
                   <thead>
                     <tr>
                       <th scope="col" class="number">Channel</th>
-                      <th scope="col">Consumes from</th>
+                      <th scope="col">Consumers</th>
                       <th scope="col">Mode</th>
                       <th scope="col" class="number">Prefetch</th>
                       <th scope="col" class="number">Unacked</th>
@@ -160,7 +160,7 @@ export function Connection({ id }: { id: string }) {
                 </table>
               </div>
             )}
-            <h2>What the client says of itself</h2>
+            <h2>Client properties</h2>
             <div class="panel">
               <FieldTable fields={connection.clientProperties} />
             </div>
@@ -169,7 +169,7 @@ export function Connection({ id }: { id: string }) {
       )}
       {closing !== null && connection !== null && (
         <Dialog
-          title={closing === 0 ? "Close the connection" : `Close channel ${closing}`}
+          title={closing === 0 ? "Close connection" : `Close channel ${closing}`}
           action="Close"
           danger
           close={() => setClosing(null)}
@@ -179,10 +179,10 @@ export function Connection({ id }: { id: string }) {
         >
           <p>
             {closing === 0
-              ? `${counted(connection.channels, "channel")} will end with it`
-              : "Its consumers will end; the connection stays"}
-            , and what is not acknowledged goes back to its queues. Many clients {closing === 0 ? "connect" : "open one"} again by
-            themselves.
+              ? `${counted(connection.channels, "channel")} will be closed with the connection`
+              : "The connection stays open. The channel's consumers will be cancelled"}
+            , and unacked messages will be requeued. Many
+            clients {closing === 0 ? "reconnect" : "reopen the channel"} automatically.
           </p>
         </Dialog>
       )}
@@ -197,11 +197,11 @@ function Details({ connection }: { connection: OneConnection }) {
       {connection.node !== "" && <Detail name="Node" value={connection.node} />}
       <Detail name="User" value={connection.user} />
       <Detail name="Virtual host" value={connection.vhost} />
-      <Detail name="Since" value={`${moment(connection.connectedAtMs)}, ${ago(Date.now() - connection.connectedAtMs)}`} />
+      <Detail name="Connected" value={`${moment(connection.connectedAtMs)}, ${ago(Date.now() - connection.connectedAtMs)}`} />
       <Detail name="Protocol" value={connection.protocol + (connection.tls ? " over TLS" : "")} />
-      <Detail name="Log-in" value={connection.authMechanism} />
+      <Detail name="Auth mechanism" value={connection.authMechanism} />
       <Detail name="Heartbeat" value={connection.heartbeatSeconds === 0 ? "none" : `every ${connection.heartbeatSeconds} s`} />
-      <Detail name="Frames" value={`at most ${bytes(connection.frameMax)}`} />
+      <Detail name="Max frame size" value={bytes(connection.frameMax)} />
       <Detail name="From client" value={`${bytes(connection.bytesIn)}, ${bytes(connection.bytesInRate)}/s`} />
       <Detail name="To client" value={`${bytes(connection.bytesOut)}, ${bytes(connection.bytesOutRate)}/s`} />
     </dl>
@@ -226,7 +226,7 @@ function ChannelRow({ vhost, channel, close }: { vhost: string; channel: Channel
       <td class="number">{channel.number}</td>
       <td class="name">
         {channel.consumerItems.length === 0 ? (
-          <span class="faint">nothing</span>
+          <span class="faint">none</span>
         ) : (
           channel.consumerItems.slice(0, 20).map((each, at) => (
             <div key={at}>

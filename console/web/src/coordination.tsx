@@ -9,7 +9,7 @@ import { Znodes } from "./znodes";
 const EVERY_MS = 1_000;
 const TABS = { znodes: "Znodes", sessions: "Sessions", locks: "Locks" };
 
-/** What ZooKeeper's clients and locks keep here. */
+/** Shows znodes, sessions and locks. */
 export function Coordination({ names }: { names: string[] }) {
   const [tab = "", second = ""] = names;
   const shown = tab === "sessions" || tab === "locks" ? tab : "znodes";
@@ -18,7 +18,7 @@ export function Coordination({ names }: { names: string[] }) {
       <div class="title">
         <h1>Coordination</h1>
       </div>
-      <nav class="tabs" aria-label="Parts of coordination">
+      <nav class="tabs" aria-label="Coordination">
         {Object.entries(TABS).map(([name, title]) => (
           <a key={name} href={link("coordination", name)} aria-current={name === shown ? "page" : undefined}>
             {title}
@@ -38,7 +38,7 @@ export function Coordination({ names }: { names: string[] }) {
   );
 }
 
-/** Who has which lock, and who waits. */
+/** Lists locks with their holders and waiters. */
 function Locks() {
   const { value: locks, problem } = useFollowed("locks", api.locks, 0, EVERY_MS);
   if (problem !== "") {
@@ -48,7 +48,7 @@ function Locks() {
     return null;
   }
   return locks.length === 0 ? (
-    <p class="panel notice">Nobody has a lock or waits for one. Locks of Curator and kazoo are znodes.</p>
+    <p class="panel notice">No locks are held or awaited. Curator and kazoo locks are listed under Znodes.</p>
   ) : (
     <div class="panel scroll">
       <table class="stacks">
@@ -56,8 +56,8 @@ function Locks() {
           <tr>
             <th scope="col">Lock</th>
             <th scope="col">Held by</th>
-            <th scope="col" class="number">Token</th>
-            <th scope="col" class="number">Waiting</th>
+            <th scope="col" class="number">Fencing token</th>
+            <th scope="col" class="number">Waiters</th>
           </tr>
         </thead>
         <tbody>
@@ -79,14 +79,14 @@ function Row({ lock }: { lock: Lock }) {
         <Text value={lock.name} />
       </th>
       <td class="name" data-label="held by">
-        {lock.held.length === 0 && <span class="faint">nobody</span>}
+        {lock.held.length === 0 && <span class="faint">none</span>}
         {lock.held.slice(0, SHOWN).map((each, at) => (
           <Holder key={at} holding={each} />
         ))}
         {lock.held.length > SHOWN && <div class="faint">and {counted(lock.held.length - SHOWN, "other")}</div>}
       </td>
-      <td class="number" data-label="token">{lock.held.length === 0 ? "–" : count(Math.max(...lock.held.map((each) => each.token)))}</td>
-      <td class="number" data-label="waiting">{count(lock.waiting.length)}</td>
+      <td class="number" data-label="fencing token">{lock.held.length === 0 ? "–" : count(Math.max(...lock.held.map((each) => each.token)))}</td>
+      <td class="number" data-label="waiters">{count(lock.waiting.length)}</td>
     </tr>
   );
 }

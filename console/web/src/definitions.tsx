@@ -5,7 +5,7 @@ import { bytes, count, counted } from "./format";
 import { live } from "./live";
 import { Text } from "./text";
 
-/** Users and topology as one file, in RabbitMQ's form. */
+/** Exports and imports users and topology as a RabbitMQ definitions file. */
 export function Definitions() {
   const [file, setFile] = useState<File | null>(null);
   const [loaded, setLoaded] = useState<Loaded | null>(null);
@@ -27,8 +27,8 @@ export function Definitions() {
   return (
     <>
       <p class="lead">
-        Users, virtual hosts, permissions, policies, exchanges, queues and bindings as one file, as RabbitMQ writes it. Messages are not in it, and
-        neither is the registry.
+        A definitions file contains users, virtual hosts, permissions, policies, exchanges, queues and bindings in
+        RabbitMQ's format. It does not contain messages or the registry.
       </p>
       {problem !== "" && (
         <p class="bad" role="alert">
@@ -36,18 +36,18 @@ export function Definitions() {
         </p>
       )}
       <div class="columns">
-        <section class="panel plain-form" aria-label="Save">
-          <h2>Save</h2>
-          <p>Passwords are in it as hashes: keep the file as carefully as them.</p>
+        <section class="panel plain-form" aria-label="Export">
+          <h2>Export</h2>
+          <p>The file contains password hashes. Protect it like a password.</p>
           <div class="buttons">
             <button type="button" onClick={() => void save()}>
-              Save to a file
+              Download file
             </button>
           </div>
         </section>
-        <section class="panel plain-form" aria-label="Load">
-          <h2>Load</h2>
-          <p>From RabbitMQ or from a Mainstay node. What is in the file is added or changed; nothing is removed.</p>
+        <section class="panel plain-form" aria-label="Import">
+          <h2>Import</h2>
+          <p>Accepts a file from RabbitMQ or Mainstay. Its items are created or updated; nothing is deleted.</p>
           <label>
             <span>File</span>
             <input
@@ -56,7 +56,7 @@ export function Definitions() {
               accept=".json,application/json"
               onChange={(event) => {
                 setFile(event.currentTarget.files?.[0] ?? null);
-                // The same file again is a choice again.
+                // Clear the input, so that selecting the same file again fires a change event.
                 event.currentTarget.value = "";
               }}
             />
@@ -66,8 +66,8 @@ export function Definitions() {
       {loaded !== null && <Came loaded={loaded} />}
       {file !== null && (
         <Dialog
-          title="Load definitions"
-          action="Load"
+          title="Import definitions"
+          action="Import"
           danger
           close={() => setFile(null)}
           run={async () => {
@@ -75,8 +75,8 @@ export function Definitions() {
           }}
         >
           <p>
-            <Text value={file.name} />, {bytes(file.size)}. Users of the same name get the password and rights of the file, and policies of the same
-            name its settings.
+            <Text value={file.name} />, {bytes(file.size)}. The file overwrites the passwords and permissions of
+            existing users, and the settings of existing policies, that have the same names.
           </p>
         </Dialog>
       )}
@@ -86,12 +86,12 @@ export function Definitions() {
 
 function Came({ loaded: { items, leftOut, refused } }: { loaded: Loaded }) {
   return (
-    <section class="came" role="status" aria-label="What was loaded">
+    <section class="came" role="status" aria-label="Import result">
       <h2>
-        {count(items - refused.length)} of {counted(items, "item")} loaded
+        {count(items - refused.length)} of {counted(items, "item")} imported
       </h2>
-      <Sentences title="Refused" of={refused} />
-      <Sentences title="Left out, as there is no counterpart here" of={leftOut} />
+      <Sentences title="Rejected" of={refused} />
+      <Sentences title="Skipped: no equivalent in Mainstay" of={leftOut} />
     </section>
   );
 }

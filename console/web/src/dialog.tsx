@@ -8,23 +8,23 @@ export function sentence(failure: unknown): string {
     return failure.message;
   }
   const isLate = failure instanceof DOMException && failure.name === "TimeoutError";
-  return isLate ? "The node did not answer in time: look whether it happened." : "The node does not answer.";
+  return isLate ? "The request timed out. Check whether it took effect." : "The node is not responding.";
 }
 
 interface Props {
   title: string;
-  /** What the button says: a verb. */
+  /** The label of the submit button, a verb. */
   action: string;
   danger?: boolean;
-  /** Whether something is missing still. */
+  /** Disables the submit button while something is missing. */
   disabled?: boolean;
   children: ComponentChildren;
-  /** Does it; what it throws is shown and the dialog stays. */
+  /** Performs the action. If it throws, the dialog shows the error and stays open. */
   run: (fields: FormData) => Promise<void>;
   close: () => void;
 }
 
-/** Asks before something is done that cannot be undone. Escape and Cancel leave everything as it is. */
+/** A modal form or confirmation. Escape and Cancel close it without changes. */
 export function Dialog({ title, action, danger = false, disabled = false, children, run, close }: Props) {
   const dialog = useRef<HTMLDialogElement>(null);
   const [busy, setBusy] = useState(false);

@@ -16,7 +16,7 @@ import { Told } from "./told";
 
 const EVERY_MS = 2_000;
 
-/** The exchanges of a virtual host, and a picture of where they lead. */
+/** Lists the exchanges of a virtual host, with a diagram of their bindings. */
 export function Exchanges({ vhost }: { vhost: string }) {
   const list = usePart("name");
   const { value: page, gone, problem } = useFollowed(
@@ -56,14 +56,14 @@ export function Exchanges({ vhost }: { vhost: string }) {
       {asked && <NewExchange vhost={vhost} tell={setTold} close={() => setAsked(false)} />}
       <Told text={told} />
       {problem !== "" && <p class="panel notice">{problem}</p>}
-      {gone && <p class="panel notice">This virtual host is not there (any more).</p>}
+      {gone && <p class="panel notice">This virtual host does not exist.</p>}
       {bindings !== null &&
         !gone &&
         (ways.length === 0 ? (
           <p class="panel notice">
             {wanted === ""
-              ? "No queue is bound yet. Without a binding only the default exchange leads to a queue, by its name."
-              : "No binding has this text in its exchange, key or queue."}
+              ? "No bindings yet. An unbound queue receives messages only through the default exchange, by queue name."
+              : "No binding's exchange, routing key or queue matches the search."}
           </p>
         ) : (
           <>
@@ -79,7 +79,7 @@ export function Exchanges({ vhost }: { vhost: string }) {
                 <tr>
                   <Heading list={list} by="name">Exchange</Heading>
                   <Heading list={list} by="type">Type</Heading>
-                  <th scope="col">Alternate</th>
+                  <th scope="col">Alternate exchange</th>
                   <th scope="col">Policy</th>
                 </tr>
               </thead>
@@ -106,7 +106,7 @@ function alternates(exchanges: OneExchange[]): Way[] {
 function More({ bindings }: { bindings: Page<Binding> }) {
   return bindings.found > bindings.items.length ? (
     <p class="faint">
-      The first {count(bindings.items.length)} of {count(bindings.found)} bindings: search, or choose an exchange.
+      Showing the first {count(bindings.items.length)} of {count(bindings.found)} bindings. Search or select an exchange to see others.
     </p>
   ) : null;
 }
@@ -117,7 +117,7 @@ function Row({ exchange }: { exchange: OneExchange }) {
       <th scope="row" class="name">
         {exchange.name === "" ? (
           <span>
-            default <span class="faint">leads to every queue by its name</span>
+            default <span class="faint">routes to every queue by name</span>
           </span>
         ) : (
           <a data-row class="row" href={link("exchanges", exchange.vhost, exchange.name)}>
@@ -145,7 +145,7 @@ function Tags({ exchange }: { exchange: OneExchange }) {
   );
 }
 
-/** One exchange: who leads to it, where it leads, and by which keys. */
+/** Shows an exchange with its incoming and outgoing bindings. */
 export function Exchange({ vhost, name }: { vhost: string; name: string }) {
   useTop();
   useLive();
@@ -189,15 +189,15 @@ export function Exchange({ vhost, name }: { vhost: string; name: string }) {
       </div>
       <Told text={told} />
       {gone ? (
-        <p class="panel notice">This exchange is not there (any more).</p>
+        <p class="panel notice">This exchange does not exist.</p>
       ) : (
         <>
           {ways.length > 0 && <Picture vhost={vhost} ways={ways} focus={name} />}
           {from !== null && (
             <Bindings
               vhost={vhost}
-              title="Leads to"
-              none="Nothing is bound to it: what is published here is lost, or returned."
+              title="Outgoing bindings"
+              none="No bindings. Messages published to this exchange are dropped or returned."
               bindings={from}
               other="destination"
               tell={setTold}
@@ -205,7 +205,7 @@ export function Exchange({ vhost, name }: { vhost: string; name: string }) {
             />
           )}
           {to !== null && to.items.length > 0 && (
-            <Bindings vhost={vhost} title="Reached from" none="" bindings={to} other="source" tell={setTold} />
+            <Bindings vhost={vhost} title="Incoming bindings" none="" bindings={to} other="source" tell={setTold} />
           )}
           {exchange !== null && Object.keys(exchange.arguments).length > 0 && (
             <section aria-label="Arguments">
@@ -220,7 +220,7 @@ export function Exchange({ vhost, name }: { vhost: string; name: string }) {
       {asked === "publish" && <Publish vhost={vhost} exchange={name} tell={setTold} close={close} />}
       {asked === "delete" && (
         <Dialog
-          title="Delete the exchange"
+          title="Delete exchange"
           action="Delete"
           danger
           close={close}
@@ -230,8 +230,8 @@ export function Exchange({ vhost, name }: { vhost: string; name: string }) {
           }}
         >
           <p>
-            The exchange <Text value={name} /> will be gone with its bindings. Queues and their messages stay; whoever
-            publishes to it is refused.
+            The exchange <Text value={name} /> and its bindings will be deleted. Queues and their messages are kept.
+            Further publishes to the exchange are rejected.
           </p>
         </Dialog>
       )}
@@ -240,10 +240,10 @@ export function Exchange({ vhost, name }: { vhost: string; name: string }) {
 }
 
 const TYPES = {
-  topic: "topic: by patterns of the key",
-  direct: "direct: by the exact key",
-  fanout: "fanout: to all",
-  headers: "headers: by headers",
+  topic: "topic: by routing key pattern",
+  direct: "direct: by exact routing key",
+  fanout: "fanout: to all bindings",
+  headers: "headers: by message headers",
   "x-consistent-hash": "consistent hash: each key to one queue",
   "x-delayed-message": "delayed: after x-delay milliseconds",
 };
@@ -265,7 +265,7 @@ function NewExchange({ vhost, tell, close }: { vhost: string; tell: (what: strin
       },
     });
     if (changed === false) {
-      tell(`The exchange ${plain(name)} was there already, just so.`);
+      tell(`The exchange ${plain(name)} already exists with these settings.`);
     } else {
       location.hash = link("exchanges", vhost, name);
     }
@@ -274,16 +274,16 @@ function NewExchange({ vhost, tell, close }: { vhost: string; tell: (what: strin
     <Dialog title="New exchange" action="Create" close={close} run={run}>
       <Field label="Name" name="name" required />
       <Choice label="Type" name="type" value={type} choices={TYPES} onChoice={setType} />
-      <Field label="What nothing takes goes to the exchange" name="alternate" placeholder="none: it is lost, or returned" />
-      <Check label="Durable: it is there again after a restart" name="durable" on />
-      <Check label="Goes with its last binding" name="autoDelete" />
-      <Check label="Internal: only other exchanges lead to it" name="internal" />
+      <Field label="Alternate exchange" name="alternate" placeholder="none: unroutable messages are dropped or returned" />
+      <Check label="Durable: survives a restart" name="durable" on />
+      <Check label="Auto-delete: deleted when its last binding is removed" name="autoDelete" />
+      <Check label="Internal: only other exchanges can route to it" name="internal" />
       <Field
         label="Arguments"
         name="arguments"
         rows={2}
-        placeholder="name=value, one a line"
-        {...(type === "x-delayed-message" ? { note: "x-delayed-type=direct makes it route by the exact key and not by patterns." } : {})}
+        placeholder="name=value, one per line"
+        {...(type === "x-delayed-message" ? { note: "Set x-delayed-type=direct to route by exact key instead of by pattern." } : {})}
       />
     </Dialog>
   );

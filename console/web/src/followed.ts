@@ -5,15 +5,17 @@ const NOT_SOONER_MS = 250;
 
 interface Followed<T> {
   value: T | null;
-  /** True if the node said that there is no such thing. */
+  /** True if the node returned 404. */
   gone: boolean;
-  /** The sentence with which the node refused, or empty. */
+  /** The node's error message, or empty. */
   problem: string;
 }
 
 /**
- * What the node answers to `read`, asked again when `epoch` grows and, if `everyMs` is given and it is not gone, after that time. Changes that
- * come close together cost one call; an answer that was asked for under another `key` is not shown.
+ * Returns the latest result of `read`.
+ *
+ * Reads again when `epoch` increases, and every `everyMs` if that is set and the resource exists.
+ * Changes in quick succession cause one request. A response for a previous `key` is discarded.
  */
 export function useFollowed<T>(key: string, read: () => Promise<T>, epoch: number, everyMs?: number): Followed<T> {
   const [followed, setFollowed] = useState<Followed<T> & { key: string }>({ key, value: null, gone: false, problem: "" });
@@ -34,8 +36,8 @@ let changes = 0;
 let changedMs = -Infinity;
 
 /**
- * Runs a change while nothing is polled, so that no page asks for the thing that the change deletes. Polling resumes a moment later, when
- * the page that follows the change is shown.
+ * Runs a write with polling paused, so that no page requests a resource that the write deletes.
+ * Polling resumes shortly afterwards, when the next page is displayed.
  */
 export async function withoutPolling(change: () => Promise<void>): Promise<void> {
   changes++;
@@ -48,7 +50,7 @@ export async function withoutPolling(change: () => Promise<void>): Promise<void>
   }
 }
 
-/** At most one call under way and one waiting. */
+/** Polls one resource, with at most one request in flight and one pending. */
 class Reader {
   private generation = 0;
   private timer = 0;
@@ -103,7 +105,7 @@ class Reader {
     try {
       value = await read;
     } catch (failure) {
-      // Whether the node is there at all is watched, and told, elsewhere.
+      // `Live` detects and reports a lost connection.
       gone = failure instanceof Refusal && failure.status === 404;
       problem = failure instanceof Refusal && !gone && failure.status !== 401 ? failure.message : "";
     }

@@ -8,7 +8,7 @@ export function counted(n: number, one: string, many = one + "s"): string {
   return `${count(n)} ${n === 1 ? one : many}`;
 }
 
-/** Three digits that matter, for figures that move. */
+/** Formats a changing value with about three significant digits. */
 export function figure(n: number): string {
   if (n >= 100 || n === 0) {
     return count(n);
@@ -18,7 +18,7 @@ export function figure(n: number): string {
 
 const trimmed = new Intl.NumberFormat("en", { maximumFractionDigits: 2 });
 
-/** A mark on a scale. */
+/** Formats an axis tick. */
 export function mark(n: number): string {
   return trimmed.format(n);
 }
@@ -34,7 +34,9 @@ export function bytes(n: number, form = figure): string {
   return `${unit === 0 ? count(n) : form(n)} ${UNITS[unit]}`;
 }
 
-/** A short time with tenths below a minute: `0.4 s`, `2 min 5 s`, `3 h 20 min`, `2 d 4 h`. */
+/**
+ * Formats a duration, with tenths below a minute: `0.4 s`, `2 min 5 s`, `3 h 20 min`, `2 d 4 h`.
+ */
 export function duration(ms: number): string {
   const s = Math.max(0, ms) / 1000;
   if (s < 60) {
@@ -50,17 +52,17 @@ export function duration(ms: number): string {
     : `${Math.floor(hours / 24)} d ${hours % 24} h`;
 }
 
-/** The same for what was set and does not tick: `10 min`. */
+/** Formats a configured duration without trailing zeros: `10 min`. */
 export function span(ms: number): string {
   return duration(ms).replace(/\.0(?= s$)| 0 \w+$/, "");
 }
 
-/** The same in whole seconds, for what is not to flicker. */
+/** Formats a duration in whole seconds, so that it does not flicker. */
 export function ago(ms: number): string {
   return ms < 60_000 ? `${Math.max(0, Math.round(ms / 1000))} s` : duration(ms);
 }
 
-// Sweden writes dates and times as ISO 8601 does; they are the browser's local ones.
+// The Swedish locale formats dates and times like ISO 8601. The time zone is the browser's.
 const clock = new Intl.DateTimeFormat("sv-SE", { timeStyle: "medium" });
 const dateAndClock = new Intl.DateTimeFormat("sv-SE", { dateStyle: "short", timeStyle: "medium" });
 

@@ -11,14 +11,14 @@ interface FieldProps {
   placeholder?: string;
   min?: number;
   max?: number;
-  /** Lines; more than one makes it a larger field. */
+  /** The number of lines. More than one renders a text area. */
   rows?: number;
-  /** Choices that are offered and bind nobody. */
+  /** Suggested values. Other values are accepted too. */
   offers?: string[];
   note?: ComponentChildren;
 }
 
-/** A labelled field; what is typed is read from the form when it is sent. */
+/** A labelled, uncontrolled input. Its value is read from the form on submit. */
 export function Field({ label, name, value = "", type = "text", required = false, placeholder, min, max, rows = 1, offers, note }: FieldProps) {
   const common = { name, required, placeholder, spellcheck: false, defaultValue: String(value) } as const;
   return (
@@ -29,7 +29,7 @@ export function Field({ label, name, value = "", type = "text", required = false
       ) : (
         <input
           {...common}
-          // One member of a union that is told apart by this.
+          // The input's props are a union discriminated by `type`, so narrow it to one member.
           {...({ type } as { type: "text" })}
           min={min}
           max={max}
@@ -53,14 +53,14 @@ interface ChoiceProps {
   label: string;
   name: string;
   value?: string | undefined;
-  /** What is sent, and what is read of it. */
+  /** Maps each submitted value to its label. */
   choices: Record<string, string>;
   onChoice?: (value: string) => void;
   note?: ComponentChildren;
 }
 
 export function Choice({ label, name, value = "", choices, onChoice, note }: ChoiceProps) {
-  // Kept here: another field that is drawn anew must not take the choice back.
+  // Kept in state, so that re-rendering another field does not reset the selection.
   const [chosen, setChosen] = useState(value);
   return (
     <label>
@@ -96,7 +96,10 @@ export function textOf(fields: FormData, name: string): string {
   return String(fields.get(name) ?? "");
 }
 
-/** One `name=value` a line. Whole numbers, `true` and `false` are sent as such, JSON as what it means; everything else is text. */
+/**
+ * Parses one `name=value` per line. Integers, booleans and JSON keep their type; all other values
+ * are strings.
+ */
 export function typedLines(lines: string): Fields {
   const fields: Fields = {};
   for (const line of lines.split("\n")) {
@@ -124,35 +127,35 @@ function typed(text: string): unknown {
   return /^-?[0-9]{1,15}$/.test(text) && Number.isSafeInteger(number) ? number : text;
 }
 
-/** What `typedLines` reads again as the same. */
+/** Formats fields so that `typedLines` parses them to the same values. */
 export function linesOf(fields: Fields): string {
   return Object.entries(fields)
     .map(([name, value]) => `${name}=${typeof value === "string" && typed(value) === value ? value : JSON.stringify(value)}`)
     .join("\n");
 }
 
-/** Settings that queues take as arguments of their declaration, with `x-` in front, and policies as their definition. */
+/** The labels of policy definition keys. With the prefix `x-`, they are also queue arguments. */
 const SETTINGS: Record<string, string> = {
-  "message-ttl": "Messages live for, in ms",
-  "max-length": "Ready messages at most",
-  "max-length-bytes": "Ready bytes at most",
-  overflow: "When it is full",
-  "dead-letter-exchange": "Dead letters go to exchange",
-  "dead-letter-routing-key": "Dead letters get the key",
-  "delivery-limit": "Deliveries may fail so often",
-  expires: "Goes when unused for, in ms",
+  "message-ttl": "Message TTL (ms)",
+  "max-length": "Max length (ready messages)",
+  "max-length-bytes": "Max length (ready bytes)",
+  overflow: "Overflow behaviour",
+  "dead-letter-exchange": "Dead letter exchange",
+  "dead-letter-routing-key": "Dead letter routing key",
+  "delivery-limit": "Delivery limit",
+  expires: "Expire when unused for (ms)",
 };
 
 const NUMBERS = new Set(["message-ttl", "max-length", "max-length-bytes", "delivery-limit", "expires"]);
 
 const OVERFLOWS = {
-  "": "not set: the oldest goes",
-  "drop-head": "the oldest goes",
-  "reject-publish": "new ones are refused",
-  "reject-publish-dlx": "new ones become dead letters",
+  "": "not set: drop oldest",
+  "drop-head": "drop oldest",
+  "reject-publish": "reject new messages",
+  "reject-publish-dlx": "dead-letter new messages",
 };
 
-/** @param of what is in effect, with its names as policies write them */
+/** @param of the current settings, by policy definition key */
 export function Settings({ of }: { of: Fields }) {
   const others = Object.fromEntries(Object.entries(of).filter(([name, value]) => !Object.hasOwn(SETTINGS, name) || value === ""));
   const shown = (name: string) => (of[name] === undefined ? undefined : String(of[name]));
@@ -167,8 +170,8 @@ export function Settings({ of }: { of: Fields }) {
           ),
         )}
       </div>
-      <small>A key without an exchange sends dead letters straight to the queue of that name.</small>
-      <Field label="Others" name="others" value={linesOf(others)} rows={2} placeholder="name=value, one a line" />
+      <small>With a routing key but no exchange, dead letters go directly to the queue of that name.</small>
+      <Field label="Other settings" name="others" value={linesOf(others)} rows={2} placeholder="name=value, one per line" />
     </>
   );
 }
@@ -187,7 +190,7 @@ export function settingsOf(fields: FormData): Fields {
   return settings;
 }
 
-/** The same as arguments of a queue. */
+/** Converts policy settings to queue arguments. */
 export function argumentsOf(settings: Fields): Fields {
   return Object.fromEntries(Object.entries(settings).map(([name, value]) => [name.startsWith("x-") ? name : "x-" + name, value]));
 }

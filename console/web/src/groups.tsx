@@ -32,7 +32,7 @@ export function Groups() {
     return null;
   }
   if (groups.length === 0) {
-    return <p class="panel notice">There is no consumer group. One is there as soon as a consumer with a group.id reads a topic.</p>;
+    return <p class="panel notice">No consumer groups. A group appears when a consumer with a group.id reads a topic.</p>;
   }
   const page = partOf(groups, list.part, (each) => [each.name], ORDERS);
   return (
@@ -42,7 +42,7 @@ export function Groups() {
         <Search label="Find a group" value={list.part.name} onInput={list.find} />
       </div>
       {page.found === 0 ? (
-        <p class="panel notice list">No group has this text in its name.</p>
+        <p class="panel notice list">No group name matches the search.</p>
       ) : (
         <div class="list">
           <div class="panel scroll">
@@ -76,7 +76,7 @@ export function Groups() {
   );
 }
 
-/** How far a group has read, and who reads. */
+/** Shows a consumer group's offsets, lag and members. */
 export function Group({ name }: { name: string }) {
   useTop();
   useLive();
@@ -98,21 +98,21 @@ export function Group({ name }: { name: string }) {
         </h1>
         {group !== null && !gone && group.positions.length > 0 && live.mayChange && (
           <button type="button" onClick={() => setAsked(true)}>
-            Read from elsewhere…
+            Reset offsets…
           </button>
         )}
       </div>
       <Told text={told} />
       {gone ? (
-        <p class="panel notice">This group is not there (any more).</p>
+        <p class="panel notice">This group does not exist.</p>
       ) : problem !== "" ? (
         <p class="panel notice">{problem}</p>
       ) : (
         group !== null && (
           <>
             <div class="plots">
-              <Plot title="Waiting" hint="Records that the group has not read yet" history={waiting} value={(s) => s.figure} format={count} atLeast={10} />
-              <Plot title="Read" hint="Records by which its places moved on" history={read} value={(s) => s.perS} format={perSecond} atLeast={1} />
+              <Plot title="Lag" hint="Records that the group has not read yet" history={waiting} value={(s) => s.figure} format={count} atLeast={10} />
+              <Plot title="Consumed" hint="Rate at which the committed offsets advance" history={read} value={(s) => s.perS} format={perSecond} atLeast={1} />
             </div>
             <Positions group={group} />
             <Members group={group} />
@@ -126,7 +126,7 @@ export function Group({ name }: { name: string }) {
 
 function Positions({ group }: { group: OneGroup }) {
   if (group.positions.length === 0) {
-    return <p class="panel notice">The group has noted no place yet.</p>;
+    return <p class="panel notice">The group has no committed offsets.</p>;
   }
   return (
     <div class="panel scroll">
@@ -135,9 +135,9 @@ function Positions({ group }: { group: OneGroup }) {
           <tr>
             <th scope="col">Topic</th>
             <th scope="col" class="number">Partition</th>
-            <th scope="col" class="number">Reads next</th>
-            <th scope="col" class="number">End</th>
-            <th scope="col" class="number">Waiting</th>
+            <th scope="col" class="number">Committed offset</th>
+            <th scope="col" class="number">End offset</th>
+            <th scope="col" class="number">Lag</th>
           </tr>
         </thead>
         <tbody>
@@ -149,9 +149,9 @@ function Positions({ group }: { group: OneGroup }) {
                 </a>
               </th>
               <td class="number" data-label="partition">{each.partition}</td>
-              <td class="number" data-label="reads next">{count(each.offset)}</td>
-              <td class="number" data-label="end">{count(each.end)}</td>
-              <td class={each.lag > 0 && group.members.length === 0 ? "number warn" : "number"} data-label="waiting">{count(each.lag)}</td>
+              <td class="number" data-label="committed offset">{count(each.offset)}</td>
+              <td class="number" data-label="end offset">{count(each.end)}</td>
+              <td class={each.lag > 0 && group.members.length === 0 ? "number warn" : "number"} data-label="lag">{count(each.lag)}</td>
             </tr>
           ))}
         </tbody>
@@ -165,7 +165,7 @@ function Members({ group }: { group: OneGroup }) {
     <>
       <h2>Members</h2>
       {group.members.length === 0 ? (
-        <p class="panel notice">Nobody reads for this group now.</p>
+        <p class="panel notice">The group has no active members.</p>
       ) : (
         <div class="panel scroll">
           <table class="stacks">
@@ -173,7 +173,7 @@ function Members({ group }: { group: OneGroup }) {
               <tr>
                 <th scope="col">Client</th>
                 <th scope="col">Address</th>
-                <th scope="col">Id</th>
+                <th scope="col">Member ID</th>
               </tr>
             </thead>
             <tbody>
@@ -204,7 +204,7 @@ interface ElsewhereProps {
   close: () => void;
 }
 
-/** Shows first what would move. */
+/** Resets a group's offsets after a preview of the changes. */
 function Elsewhere({ group, tell, close }: ElsewhereProps) {
   const [plan, setPlan] = useState<{ topic: string; to: string; reset: Reset } | null>(null);
   const planned = useRef(false);
@@ -213,17 +213,17 @@ function Elsewhere({ group, tell, close }: ElsewhereProps) {
     return (
       <Dialog
         key="move"
-        title={"Move " + plain(group.name)}
-        action="Move"
+        title={"Reset offsets of " + plain(group.name)}
+        action="Reset"
         danger
         close={close}
         run={async () => {
           await topicApi.resetGroup(group.name, plan.topic, plan.to, false);
-          tell(`${plain(group.name)} goes on elsewhere in ${plain(plan.topic)}.`);
+          tell(`The offsets of ${plain(group.name)} in ${plain(plan.topic)} were reset.`);
         }}
       >
         <p>
-          In <Text value={plan.topic} />:
+          Topic <Text value={plan.topic} />:
         </p>
         <ul>
           {plan.reset.partitions.map((each) => (
@@ -238,8 +238,8 @@ function Elsewhere({ group, tell, close }: ElsewhereProps) {
   return (
     <Dialog
       key="plan"
-      title={plain(group.name) + " reads from elsewhere"}
-      action="Show what moves"
+      title={"Reset offsets of " + plain(group.name)}
+      action="Preview"
       close={() => {
         if (!planned.current) {
           close();
@@ -255,12 +255,12 @@ function Elsewhere({ group, tell, close }: ElsewhereProps) {
     >
       <Choice label="Topic" name="topic" value={topics[0]} choices={Object.fromEntries(topics.map((each) => [each, plain(each)]))} />
       <Field
-        label="From"
+        label="Reset to"
         name="to"
         value="earliest"
         offers={["earliest", "latest"]}
         required
-        note="earliest, latest, an offset, or a time such as 2026-12-24T18:00:00Z. Its members must have stopped."
+        note="earliest, latest, an offset, or a time such as 2026-12-24T18:00:00Z. Stop the group's members first."
       />
     </Dialog>
   );

@@ -7,18 +7,18 @@ import { heldScopes, HeldEvictions, ProtectionOff } from "./notices";
 import { DEFAULT_VHOST } from "./pages";
 import { Text } from "./text";
 
-/** Said by this page with more than the node's one sentence. */
+/** The code of a problem that the console shows in more detail than the node's message. */
 const HELD = "evictions-held";
 const LATELY = 3;
 
-/** Whether everything is all right; if not, what is wrong and what can be done. */
+/** Shows the node's health, with advice for each problem. */
 export function Health({ overview, protection }: { overview: Overview; protection: Protection }) {
   const problems = findings(overview, protection);
   if (problems.length === 0) {
     return (
       <p class="panel health" role="status">
         <span class="status ok">
-          <strong>All is well.</strong>
+          <strong>Healthy.</strong>
         </span>{" "}
         <span class="faint">{summary(overview)}</span>
         <Notes notes={overview.health.notes} />
@@ -26,7 +26,7 @@ export function Health({ overview, protection }: { overview: Overview; protectio
     );
   }
   return (
-    <section class="health" aria-label="What is wrong" role="status">
+    <section class="health" aria-label="Problems" role="status">
       {problems.map(({ key, bad, content }) => (
         <div key={key} class={bad ? "banner bad" : "banner warn"}>
           {content}
@@ -37,7 +37,7 @@ export function Health({ overview, protection }: { overview: Overview; protectio
   );
 }
 
-/** What is worth a look whether all is well or not. */
+/** Shows notes, which may be present even if the node is healthy. */
 function Notes({ notes = [] }: { notes?: string[] }) {
   return (
     <>
@@ -52,7 +52,7 @@ function Notes({ notes = [] }: { notes?: string[] }) {
 
 interface Finding {
   key: string;
-  /** Whether clients are not served as they should be. */
+  /** Whether the problem affects clients. */
   bad: boolean;
   content: ComponentChildren;
 }
@@ -62,7 +62,7 @@ function findings({ health, registry }: Overview, protection: Protection): Findi
     .filter((each) => each.code !== HELD)
     .map((each, at) => ({ key: each.code + at, bad: each.code !== "certificate-ends", content: <OneProblem problem={each} /> }));
   if (health.state === "NOT_SERVING" && found.length === 0) {
-    found.push({ key: "starting", bad: true, content: <p>The node does not serve clients yet: it is starting.</p> });
+    found.push({ key: "starting", bad: true, content: <p>The node is starting and does not serve clients yet.</p> });
   }
   if (heldScopes(protection).length > 0) {
     found.push({ key: HELD, bad: false, content: <HeldEvictions protection={protection} /> });
@@ -77,8 +77,8 @@ function findings({ health, registry }: Overview, protection: Protection): Findi
       bad: false,
       content: (
         <p>
-          <strong>{counted(down, "instance")} say{down === 1 ? "s" : ""} of {down === 1 ? "itself" : "themselves"} that {down === 1 ? "it is" : "they are"} down.</strong>{" "}
-          Look into {down === 1 ? "its" : "their"} logs: <a href={linkAs({ sort: "away", reverse: "true" }, "registry")}>services with instances that are away</a>
+          <strong>{counted(down, "instance")} {down === 1 ? "reports" : "report"} the status DOWN.</strong>{" "}
+          Check {down === 1 ? "its" : "their"} logs: <a href={linkAs({ sort: "away", reverse: "true" }, "registry")}>services with instances that are not up</a>
         </p>
       ),
     });
@@ -86,13 +86,13 @@ function findings({ health, registry }: Overview, protection: Protection): Findi
   return found;
 }
 
-/** Where the page can take one to what the advice is about. */
+/** A link to the relevant page for each problem code. */
 const WAYS: Record<string, [text: string, address: string]> = {
-  "disk-low": ["The largest queues", linkAs({ sort: "bytes", reverse: "true" }, "queues", DEFAULT_VHOST)],
+  "disk-low": ["Largest queues", linkAs({ sort: "bytes", reverse: "true" }, "queues", DEFAULT_VHOST)],
   "node-away": ["All nodes", link("nodes")],
   "node-impaired": ["All nodes", link("nodes")],
   "no-majority": ["All nodes", link("nodes")],
-  "memory-low": ["Queues with most in hand", linkAs({ sort: "unacked", reverse: "true" }, "queues", DEFAULT_VHOST)],
+  "memory-low": ["Queues with the most unacked messages", linkAs({ sort: "unacked", reverse: "true" }, "queues", DEFAULT_VHOST)],
 };
 
 function OneProblem({ problem: { code, problem, advice } }: { problem: Problem }) {
@@ -118,16 +118,16 @@ function summary({ registry, messaging }: Overview): string {
   return messaging.hidden ? `${all} up.` : `${all} up, ${counted(messaging.ready, "message")} ready.`;
 }
 
-/** What happened to the node, newest first; most of it folded. */
+/** Lists the node's recent events, newest first. Older events are collapsed. */
 export function Lately() {
   const { events } = useLive();
   if (events.length === 0) {
     return null;
   }
   return (
-    <section aria-label="Lately">
+    <section aria-label="Recent events">
       <h2>
-        Lately<small>as the node remembers its last day</small>
+        Recent events<small>on this node in the last day</small>
       </h2>
       <div class="panel events">
         <Events events={events.slice(0, LATELY)} />

@@ -7,7 +7,7 @@ import { Text } from "./text";
 
 const OUT = "OUT_OF_SERVICE";
 
-/** What an operator may do with one instance. */
+/** An operator's actions on an instance. */
 export function InstanceActions({ namespace, instance }: { namespace: string; instance: Instance }) {
   const [asked, setAsked] = useState<"" | "out" | "back" | "weight" | "remove">("");
   if (!live.mayChange) {
@@ -24,7 +24,7 @@ export function InstanceActions({ namespace, instance }: { namespace: string; in
           </button>
         ) : (
           <button type="button" onClick={() => setAsked("back")}>
-            Give it back its own status…
+            Clear status override…
           </button>
         )}
         <button type="button" onClick={() => setAsked("weight")}>
@@ -36,8 +36,8 @@ export function InstanceActions({ namespace, instance }: { namespace: string; in
       </div>
       {asked === "out" && (
         <Dialog
-          title="Take the instance out of service"
-          action="Take out"
+          title="Take instance out of service"
+          action="Take out of service"
           danger
           close={close}
           run={async () => {
@@ -45,25 +45,26 @@ export function InstanceActions({ namespace, instance }: { namespace: string; in
           }}
         >
           <p>
-            Clients stop calling {id}. It stays registered and runs on, until you give it back its own status.
+            Clients stop calling {id}. It keeps running and stays registered, and is out of service until you clear the
+            override.
           </p>
         </Dialog>
       )}
       {asked === "back" && (
         <Dialog
-          title="Give the instance back its own status"
-          action="Give back"
+          title="Clear status override"
+          action="Clear override"
           close={close}
           run={async () => {
             await api.clearStatus(namespace, instance);
           }}
         >
-          <p>{id} says again itself whether it is up. One that beats does so with its next beat.</p>
+          <p>{id} reports its own status again. If it sends heartbeats, the next one updates the status.</p>
         </Dialog>
       )}
       {asked === "weight" && (
         <Dialog
-          title="Change the weight"
+          title="Change weight"
           action="Change"
           close={close}
           run={async (fields) => {
@@ -72,8 +73,8 @@ export function InstanceActions({ namespace, instance }: { namespace: string; in
           }}
         >
           <p>
-            How much {id} gets beside the others of its service: with 50 half of what one with 100 gets. Balancers that go by weight follow
-            it.
+            The share of traffic that {id} receives within its service: a weight of 50 gets half as much as 100. Only
+            weighted load balancers use it.
           </p>
           <Field
             label="Weight"
@@ -82,13 +83,13 @@ export function InstanceActions({ namespace, instance }: { namespace: string; in
             min={0}
             max={10_000}
             value={instance.weight}
-            note={`0 to 10,000. Empty: the ${instance.ownWeight} that it registered with.`}
+            note={`0 to 10,000. Leave empty to restore the registered weight of ${instance.ownWeight}.`}
           />
         </Dialog>
       )}
       {asked === "remove" && (
         <Dialog
-          title="Remove the instance"
+          title="Remove instance"
           action="Remove"
           danger
           close={close}
@@ -97,8 +98,8 @@ export function InstanceActions({ namespace, instance }: { namespace: string; in
           }}
         >
           <p>
-            {id} will be gone from <Text value={instance.service} />, and clients stop calling it. If it still runs it registers again with its
-            next beat: take it out of service to prevent that.
+            {id} will be removed from <Text value={instance.service} />, and clients stop calling it. If it is still
+            running, it registers again with its next heartbeat. To prevent that, take it out of service instead.
           </p>
         </Dialog>
       )}

@@ -15,13 +15,13 @@ const MOST_KEYS = 500;
 const MANY = 12;
 const LEASES_EVERY_MS = 1_000;
 
-/** The instances of one service with their leases, which move without any change being told: they are asked for each second. */
+/** Lists a service's instances. Leases change without events, so they are polled every second. */
 export function Instances({ namespace, service }: { namespace: string; service: string }) {
   const { epoch, protection } = useLive();
   const { value: instances, gone } = useFollowed(namespace + "/" + service, () => api.instances(namespace, service), epoch, LEASES_EVERY_MS);
   const list = usePart("id", INSTANCES);
   const to = useServiceLink();
-  // What the banner says already is not said again in every row.
+  // Rows do not repeat an explanation that the banner already shows.
   const told = new Set([protection?.global, ...(protection?.services ?? [])].map((scope) => scope?.explanation));
   const [open, setOpen] = useState<ReadonlySet<string>>(new Set());
   if (instances === null && !gone) {
@@ -53,13 +53,13 @@ export function Instances({ namespace, service }: { namespace: string; service: 
         </h2>
         {!gone && <p>{counted(all.length, "instance")}</p>}
         {(all.length > MANY || list.part.name !== "") && (
-          <Search label="Find by id, address, zone or status" value={list.part.name} onInput={list.find} slash={false} />
+          <Search label="Find by ID, address, zone or status" value={list.part.name} onInput={list.find} slash={false} />
         )}
       </div>
       {all.length === 0 ? (
-        <p class="panel notice">This service has no instance. It appears again when one registers.</p>
+        <p class="panel notice">This service has no instances. It reappears when one registers.</p>
       ) : page.found === 0 ? (
-        <p class="panel notice">No instance has “{list.part.name}” in its id, address, zone or status.</p>
+        <p class="panel notice">No instance has “{list.part.name}” in its ID, address, zone or status.</p>
       ) : (
         <>
           <div class="panel scroll">
@@ -77,10 +77,10 @@ export function Instances({ namespace, service }: { namespace: string; service: 
                     Zone
                   </Heading>
                   <Heading list={list} by="beat" number>
-                    Last beat
+                    Last heartbeat
                   </Heading>
                   <Heading list={list} by="lease" number>
-                    Lease left
+                    Lease remaining
                   </Heading>
                 </tr>
               </thead>
@@ -129,22 +129,22 @@ function Rows({ namespace, instance, told, open, toggle }: RowsProps) {
         </th>
         <td>
           <Status status={instance.status} />
-          {instance.override !== "" && <span class="tag">by an operator</span>}
+          {instance.override !== "" && <span class="tag">overridden</span>}
         </td>
         <td>
           <Text value={address(instance)} />
         </td>
         <td>{instance.zone === "" ? <span class="faint">none</span> : <Text value={instance.zone} />}</td>
-        <td class="number" data-label="last beat">{lastBeatAgeMs === undefined ? "–" : duration(lastBeatAgeMs)}</td>
-        <td class="number" data-label="lease left">
-          {held !== "" && <span class="tag warn">held</span>}
+        <td class="number" data-label="last heartbeat">{lastBeatAgeMs === undefined ? "–" : duration(lastBeatAgeMs)}</td>
+        <td class="number" data-label="lease remaining">
+          {held !== "" && <span class="tag warn">protected</span>}
           {leaseLeftMs === undefined ? "–" : <LeaseLeft leftMs={leaseLeftMs} durationMs={instance.leaseDurationMs} />}
         </td>
       </tr>
       {held !== "" && (open || !told) && (
         <tr class="why">
           <td colSpan={6}>
-            <strong>Eviction held.</strong> {held}
+            <strong>Eviction suspended.</strong> {held}
           </td>
         </tr>
       )}
@@ -168,7 +168,7 @@ function address(instance: Instance): string {
 
 function LeaseLeft({ leftMs, durationMs }: { leftMs: number; durationMs: number }) {
   if (leftMs < 0) {
-    return <span class="bad">ended {ago(-leftMs)} ago</span>;
+    return <span class="bad">expired {ago(-leftMs)} ago</span>;
   }
   return (
     <span class="lease">
@@ -188,21 +188,21 @@ function Details({ instance }: { instance: Instance }) {
       <Detail name="IP address" value={instance.ip || "none"} />
       <Detail name="Port" value={instance.port === 0 ? "off" : String(instance.port)} />
       <Detail name="TLS port" value={instance.securePort === 0 ? "off" : String(instance.securePort)} />
-      <Detail name="Own status" value={instance.declared === instance.override ? "not told since the override" : instance.declared} />
-      <Detail name="Override" value={instance.override || "none"} />
+      <Detail name="Reported status" value={instance.declared === instance.override ? "not reported since the override" : instance.declared} />
+      <Detail name="Status override" value={instance.override || "none"} />
       <Detail
         name="Weight"
         value={
           instance.weight === instance.ownWeight
             ? count(instance.weight)
-            : `${count(instance.weight)} by an operator, ${count(instance.ownWeight)} of its own`
+            : `${count(instance.weight)} (overridden; registered with ${count(instance.ownWeight)})`
         }
       />
       <Detail
         name="Lease"
-        value={`${mark(instance.leaseDurationMs / 1000)} s, a beat every ${mark(instance.leaseIntervalMs / 1000)} s`}
+        value={`${mark(instance.leaseDurationMs / 1000)} s, heartbeat every ${mark(instance.leaseIntervalMs / 1000)} s`}
       />
-      <Detail name="Beats here" value={instance.beats === undefined ? "–" : count(instance.beats)} />
+      <Detail name="Heartbeats on this node" value={instance.beats === undefined ? "–" : count(instance.beats)} />
       <Detail name="Registered" value={moment(instance.registeredMs)} />
       <Detail name="Last change" value={moment(instance.changedMs)} />
       <Detail name="Revision" value={count(instance.revision)} />

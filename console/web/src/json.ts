@@ -1,8 +1,8 @@
 const STEP = "  ";
 
 /**
- * JSON with a line for each value, or null if it is none. Only blanks between the tokens change: numbers keep all their digits, names that are there
- * twice stay so.
+ * Pretty-prints JSON with one value per line, or returns null if the text is not a JSON object or
+ * array. Only whitespace changes, so numbers keep all their digits and duplicate keys remain.
  */
 export function indented(text: string): string | null {
   const start = text.trimStart()[0];
@@ -22,7 +22,7 @@ export function indented(text: string): string | null {
       out += token + "\n" + STEP.repeat(depth);
     } else if (token === "}" || token === "]") {
       depth--;
-      // Nothing in between: both brackets on one line.
+      // An empty object or array stays on one line.
       const opened = out.trimEnd();
       out = /[{[]$/.test(opened) ? opened + token : out + "\n" + STEP.repeat(depth) + token;
     } else if (token === ",") {

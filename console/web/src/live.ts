@@ -3,7 +3,7 @@ import { api, Refusal, type Change, type Event, type History, type Instance, typ
 
 type Known = number | null;
 
-/** Figures of the node at a moment; null where they are not known, and for syncs in a second without one. */
+/** The node's metrics at one time. Unknown values are null, as is `syncMs` if there was no sync. */
 export interface Sample {
   atMs: number;
   beatsPerS: Known;
@@ -18,7 +18,7 @@ export interface Sample {
   deliveredPerS: Known;
 }
 
-/** `seenMs` is this browser's clock: that of the node may differ. */
+/** `seenMs` uses the browser's clock, which may differ from the node's. */
 export type SeenChange = Change & { seenMs: number };
 
 export type Connection = "connecting" | "live" | "lost" | "signed-out";
@@ -36,9 +36,11 @@ const FRESH_MS = 2_500;
 const REOPEN_MS = 2_000;
 
 /**
- * The page's one line to the node. Figures are asked for once a second; changes come as server-sent events. A browser opens
- * an event stream again by itself after a broken connection, but not after a refusal, so that is done here. Whatever was
- * missed in between is read again, which is why the pages follow `epoch`.
+ * The console's shared connection to the node.
+ *
+ * Metrics are polled once a second, and registry changes arrive as server-sent events. A browser
+ * reopens an event stream after a broken connection but not after an error response, so this class
+ * reopens it. Pages reload their data when `epoch` increases, which covers missed events.
  */
 export class Live {
   connection: Connection = "connecting";
@@ -46,16 +48,16 @@ export class Live {
   overview: Overview | null = null;
   protection: Protection | null = null;
   history: Sample[] = [];
-  /** What happened to the node in its last day, newest first. */
+  /** The node's events of the last day, newest first. */
   events: Event[] = [];
   /** Newest first. */
   changes: SeenChange[] = [];
-  /** Grows when something may have changed without an event of its own having been seen. */
+  /** Increases whenever data may have changed, including after missed events. */
   epoch = 0;
-  /** Asked for again whenever the page gets through to the node anew. */
+  /** Refreshed by each successful poll. */
   session: Session | null = null;
 
-  /** The one that the page shows; of `namespaces`, by name. */
+  /** The selected namespace, one of `namespaces`. */
   namespace = "default";
   namespaces: string[] = [];
 
@@ -65,7 +67,8 @@ export class Live {
   private timer = 0;
 
   start() {
-    // A page in the back/forward cache would keep one of the browser's six connections. The next look reopens it.
+    // A page in the back/forward cache would hold one of the browser's six connections. The next
+    // poll reopens the stream.
     addEventListener("pagehide", () => this.closeEvents());
     void this.look();
   }
@@ -84,11 +87,12 @@ export class Live {
   async signOut() {
     await api.signOut();
     this.demandSignIn();
-    // A node without users any more, or a browser that has credentials of its own, needs no form.
+    // No sign-in form is needed if the node has no users left, or the browser has its own
+    // credentials.
     void this.look();
   }
 
-  /** Shows another namespace. What was seen in the one before is no part of it. */
+  /** Selects another namespace and discards the changes received for the previous one. */
   choose(namespace: string) {
     if (namespace === this.namespace) {
       return;
@@ -103,7 +107,7 @@ export class Live {
     this.tell();
   }
 
-  /** The namespace that is shown where the address names none. */
+  /** The namespace to show if the URL names none. */
   get home(): string {
     const bound = this.session?.namespaces ?? [];
     return bound.length === 0 || bound.includes("default") ? "default" : bound[0]!;
@@ -113,17 +117,20 @@ export class Live {
     return this.session?.role === "ADMIN";
   }
 
-  /** Whether the one who is signed in may change what is not a user. The node decides; this is for what the page offers. */
+  /**
+   * Whether the user may change resources other than users. This only controls which actions are
+   * shown; the node enforces permissions.
+   */
   get mayChange(): boolean {
     return this.session?.role === "ADMIN" || this.session?.role === "OPERATOR";
   }
 
-  /** Whether messaging is for users only, and this page is nobody's. */
+  /** Whether messaging requires authentication and no user is signed in. */
   get needsUser(): boolean {
     return this.session !== null && this.session.users && this.session.user === "";
   }
 
-  /** Whether an instance changed a moment ago. */
+  /** Whether the instance changed recently. */
   justChanged(instance: Instance): boolean {
     return this.changes.some(
       (change) =>
@@ -137,7 +144,7 @@ export class Live {
     clearTimeout(this.timer);
     try {
       const [session, overview, protection, namespaces] = await Promise.all([
-        // Each time: who signed in may be signed out by the node, and who needed no user may need one now.
+        // Checked on every poll, because the node may end the session or start to require one.
         api.session(),
         api.overview(),
         api.protection(),
@@ -157,7 +164,7 @@ export class Live {
     this.timer = setTimeout(() => void this.look(), LOOK_EVERY_MS);
   }
 
-  /** The chosen one stays while it is the caller's to see, even when nothing is left in it. */
+  /** Keeps the selected namespace while the user may access it, even if it becomes empty. */
   private takeNamespaces(seen: string[]) {
     const bound = this.session?.namespaces ?? [];
     const mayStay = seen.includes(this.namespace) || (bound.length === 0 && this.connection === "live");
@@ -190,7 +197,7 @@ export class Live {
     }
   }
 
-  /** What the node knows of the time in which this page did not look. */
+  /** Backfills the history from the node for the time when the console was not polling. */
   private async remember() {
     try {
       const firstMs = this.history[0]?.atMs ?? Infinity;
@@ -200,7 +207,7 @@ export class Live {
       this.history = [...this.history, ...past].sort((a, b) => a.atMs - b.atMs);
       await this.happened(DAY_MS);
     } catch {
-      // Then the plots begin now; whether the node answers at all is told elsewhere.
+      // The charts then start now. `poll` reports a lost connection.
     }
   }
 
@@ -213,7 +220,7 @@ export class Live {
       this.events = [...fresh, ...this.events].slice(0, EVENTS_KEPT);
       this.tell();
     } catch {
-      // They are asked for again.
+      // A later poll retries.
     }
   }
 
@@ -248,7 +255,7 @@ export class Live {
     });
     events.addEventListener("error", () => {
       if (events.readyState === EventSource.CLOSED && this.stream === events) {
-        // The next look at the node opens it again, if the node answers at all.
+        // The next successful poll reopens the stream.
         setTimeout(() => this.stream === events && this.closeEvents(), REOPEN_MS);
       }
     });
@@ -268,7 +275,7 @@ export function isFresh(change: SeenChange): boolean {
   return Date.now() - change.seenMs < FRESH_MS;
 }
 
-/** Rates by the node's own clock, so that a late answer makes no spike. */
+/** Computes rates with the node's clock, so that a late response causes no spike. */
 function sample(before: Overview, after: Overview, atMs: number): Sample {
   const seconds = Math.max(0.001, (after.uptimeMs - before.uptimeMs) / 1000);
   const syncs = after.journal.syncs - before.journal.syncs;
@@ -288,7 +295,7 @@ function sample(before: Overview, after: Overview, atMs: number): Sample {
   };
 }
 
-/** The node's clock may differ from the browser's, in which plots are drawn. */
+/** Converts the node's history to samples on the browser's clock, which the charts use. */
 export function samples({ nowMs, stepMs, atMs, series }: History): Sample[] {
   const aheadMs = Date.now() - nowMs;
   return atMs.map((beganMs, at) => {
@@ -311,12 +318,13 @@ export function samples({ nowMs, stepMs, atMs, series }: History): Sample[] {
 
 export const live = new Live();
 
-/** Renders the component again whenever the page learned something. */
+/** Re-renders the component whenever the live state changes. */
 export function useLive(): Live {
   const [, again] = useReducer<number, void>((n) => n + 1, 0);
   useEffect(() => {
     const end = live.watch(() => again());
-    // Effects run after the first paint: what was told before that was told to nobody, and a page that is to sign in is told once.
+    // Effects run after the first paint, so an earlier notification had no listener. The need to
+    // sign in is notified only once and must not be missed.
     again();
     return end;
   }, []);

@@ -13,12 +13,15 @@ const OWN = new Set(["position", "exchange", "routingKey", "redelivered", "retur
 interface Seen {
   atMs: number;
   items: QueuedMessage[];
-  /** What was searched for, and in how many messages. */
+  /** The search text. `looked` is the number of messages scanned. */
   find: string;
   looked: number;
 }
 
-/** The next messages of a queue. Looking takes nothing and marks nothing; it is done when asked for, as each look reads bodies. */
+/**
+ * Peeks at the next messages of a queue without consuming or marking them. It reads payloads, so it
+ * runs only on request.
+ */
 export function Messages({ queue }: { queue: Queue }) {
   const [seen, setSeen] = useState<Seen | null>(null);
   const [many, setMany] = useState(10);
@@ -54,7 +57,7 @@ export function Messages({ queue }: { queue: Queue }) {
           <small>{seen === null ? "" : `as of ${timeOfDay(seen.atMs)}`}</small>
         </h2>
         <label>
-          The next{" "}
+          Next{" "}
           <select value={many} onChange={(event) => setMany(Number(event.currentTarget.value))}>
             {[1, 10, 50, 100].map((each) => (
               <option key={each} value={each}>
@@ -64,7 +67,7 @@ export function Messages({ queue }: { queue: Queue }) {
           </select>
         </label>
         <label>
-          with the text{" "}
+          containing{" "}
           <input
             type="search"
             value={find}
@@ -75,7 +78,7 @@ export function Messages({ queue }: { queue: Queue }) {
           />
         </label>
         <button type="submit" disabled={busy}>
-          {seen === null ? "Look" : "Look again"}
+          {seen === null ? "Peek" : "Peek again"}
         </button>
       </form>
       {problem !== "" && (
@@ -84,18 +87,18 @@ export function Messages({ queue }: { queue: Queue }) {
         </p>
       )}
       {seen === null ? (
-        <p class="panel notice">A look takes nothing: messages stay where they are, unmarked, and consumers go on.</p>
+        <p class="panel notice">Peeking does not consume messages, mark them as redelivered, or affect consumers.</p>
       ) : seen.items.length === 0 ? (
         <p class="panel notice">
           {seen.find === ""
-            ? "No message is ready."
-            : `None of the next ${count(seen.looked)} messages has “${seen.find}” in its payload, key or headers${seen.looked < queue.ready ? "; further ones were not looked at" : ""}.`}
+            ? "No messages are ready."
+            : `None of the next ${count(seen.looked)} messages contains “${seen.find}” in its payload, key or headers${seen.looked < queue.ready ? "; later messages were not searched" : ""}.`}
         </p>
       ) : (
         <>
         {seen.find !== "" && (
           <p class="faint">
-            {counted(seen.items.length, "message")} of the next {count(seen.looked)} {seen.items.length === 1 ? "has" : "have"} “{seen.find}”.
+            {counted(seen.items.length, "message")} of the next {count(seen.looked)} {seen.items.length === 1 ? "contains" : "contain"} “{seen.find}”.
           </p>
         )}
         <div class="panel scroll">
@@ -137,7 +140,7 @@ function Message({ message, open, toggle }: MessageProps) {
           <button data-row class="row disclose" type="button" aria-expanded={open} onClick={toggle}>
             <span>
               {message.encoding === "base64" ? (
-                <span class="faint">{bytes(message.bytes)} of no text</span>
+                <span class="faint">{bytes(message.bytes)} of binary data</span>
               ) : (
                 <Text value={message.payload} max={100} />
               )}
@@ -169,7 +172,7 @@ function Whole({ message }: { message: QueuedMessage }) {
     }
   }
   if (message.returns > 0) {
-    properties["came back"] = `${count(message.returns)} times`;
+    properties["requeued"] = `${count(message.returns)} times`;
   }
   const headers = message.headers ?? {};
   const [asSent, setAsSent] = useState(false);
@@ -183,7 +186,7 @@ function Whole({ message }: { message: QueuedMessage }) {
           {message.truncated && `, the first ${bytes(SHOWN_BYTES)} of ${bytes(message.bytes)}`}
           {json !== null && (
             <button type="button" class="inline" aria-pressed={asSent} onClick={() => setAsSent(!asSent)}>
-              As it was sent
+              Raw
             </button>
           )}
         </h3>

@@ -5,7 +5,7 @@ import { Dialog } from "./dialog";
 import { argumentsOf, Check, Choice, Field, Settings, settingsOf, textOf } from "./forms";
 import { plain } from "./text";
 
-const TYPES = { classic: "classic", quorum: "quorum: counts failed deliveries", stream: "stream: keeps what was read" };
+const TYPES = { classic: "classic", quorum: "quorum: counts failed deliveries", stream: "stream: keeps consumed messages" };
 
 interface Props {
   vhost: string;
@@ -23,7 +23,7 @@ export function NewQueue({ vhost, tell, close }: Props) {
       arguments: { ...argumentsOf(settingsOf(fields)), ...(type === "classic" ? {} : { "x-queue-type": type }) },
     });
     if (changed === false) {
-      tell(`The queue ${plain(name)} was there already, just so.`);
+      tell(`The queue ${plain(name)} already exists with these settings.`);
     } else {
       location.hash = link("queues", vhost, name);
     }
@@ -34,12 +34,12 @@ export function NewQueue({ vhost, tell, close }: Props) {
       <Choice label="Type" name="type" value={type} choices={TYPES} onChoice={setType} />
       {type === "classic" && (
         <>
-          <Check label="Durable: it is there again after a restart" name="durable" on />
-          <Check label="Goes with its last consumer" name="autoDelete" />
+          <Check label="Durable: survives a restart" name="durable" on />
+          <Check label="Auto-delete: deleted when its last consumer leaves" name="autoDelete" />
         </>
       )}
       <details>
-        <summary>Limits and dead letters</summary>
+        <summary>Limits and dead-lettering</summary>
         <Settings of={{}} />
       </details>
     </Dialog>

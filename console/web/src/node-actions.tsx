@@ -5,12 +5,12 @@ import { plain, Text } from "./text";
 
 interface Props {
   node: ClusterNode;
-  /** Whether this page comes from it. */
+  /** Whether this node serves the console. */
   here: boolean;
   tell: (what: string) => void;
 }
 
-/** What an admin may do with a node of a cluster. */
+/** An admin's actions on a cluster node. */
 export function NodeActions({ node, here, tell }: Props) {
   const [asked, setAsked] = useState<"" | "replace" | "remove">("");
   const called = plain(node.name);
@@ -26,10 +26,10 @@ export function NodeActions({ node, here, tell }: Props) {
     return (
       <button
         type="button"
-        aria-label={`Keep ${called}`}
-        onClick={() => run(api.keepNode(node.node), `${called} stays.`)}
+        aria-label={`Cancel replacement of ${called}`}
+        onClick={() => run(api.keepNode(node.node), `The replacement of ${called} was cancelled.`)}
       >
-        Keep it
+        Cancel replacement
       </button>
     );
   }
@@ -37,16 +37,16 @@ export function NodeActions({ node, here, tell }: Props) {
     <div class="buttons">
       <button
         type="button"
-        aria-label={node.drained ? `Let ${called} lead again` : `Drain ${called}`}
-        title={node.drained ? "" : "Before it is stopped: the others take over what it leads. Its next start ends that."}
+        aria-label={node.drained ? `Undrain ${called}` : `Drain ${called}`}
+        title={node.drained ? "" : "Transfers its leaderships to other nodes, so that it can be stopped without a failover. Lasts until it restarts."}
         onClick={() =>
           run(
             api.drainNode(node.node, !node.drained),
-            node.drained ? `${called} leads again within seconds.` : `The others take over what ${called} leads.`,
+            node.drained ? `${called} will lead raft groups again within seconds.` : `Transferring the leaderships of ${called} to other nodes.`,
           )
         }
       >
-        {node.drained ? "Lead again" : "Drain"}
+        {node.drained ? "Undrain" : "Drain"}
       </button>
       <button type="button" aria-label={`Replace ${called}`} onClick={() => setAsked("replace")}>
         Replace…
@@ -60,12 +60,14 @@ export function NodeActions({ node, here, tell }: Props) {
   );
 }
 
-/** Shows the plan first, and the line for the new machine afterwards. */
+/**
+ * Shows the plan for replacing a node and, once confirmed, the join command for the new machine.
+ */
 function Replace({ node, here, tell, close }: Props & { close: () => void }) {
   const { plan, objection } = usePlan<Replacement>(() => api.replacement(node.node));
   return (
     <Dialog
-      title={`Have another node take the place of ${plain(node.name)}`}
+      title={`Replace node ${plain(node.name)}`}
       action="Replace"
       danger
       disabled={plan === null || objection !== ""}
@@ -73,7 +75,7 @@ function Replace({ node, here, tell, close }: Props & { close: () => void }) {
       run={async (fields) => {
         const invitation = plan!.needsMachine ? await api.invite() : null;
         await api.replaceNode(node.node, fields.get("lose") !== null);
-        tell(invitation === null ? `Another node takes the place of ${plain(node.name)}.` : line(invitation));
+        tell(invitation === null ? `Another node is replacing ${plain(node.name)}.` : line(invitation));
       }}
     >
       <Steps plan={plan} objection={objection} here={here} />
@@ -81,19 +83,19 @@ function Replace({ node, here, tell, close }: Props & { close: () => void }) {
   );
 }
 
-/** One machine less. */
+/** Shows the plan for removing a node, and removes it once confirmed. */
 function Remove({ node, here, tell, close }: Props & { close: () => void }) {
   const { plan, objection } = usePlan(() => api.removal(node.node));
   return (
     <Dialog
-      title={`Take ${plain(node.name)} out of the cluster`}
+      title={`Remove ${plain(node.name)} from the cluster`}
       action="Remove"
       danger
       disabled={plan === null || objection !== ""}
       close={close}
       run={async (fields) => {
         await api.removeNode(node.node, fields.get("lose") !== null);
-        tell(`${plain(node.name)} is none of the cluster any more.`);
+        tell(`${plain(node.name)} was removed from the cluster.`);
       }}
     >
       <Steps plan={plan} objection={objection} here={here} />
@@ -119,7 +121,7 @@ function Steps({ plan, objection, here }: { plan: Plan | null; objection: string
     );
   }
   if (plan === null) {
-    return <p class="faint">Asks the nodes…</p>;
+    return <p class="faint">Querying the nodes…</p>;
   }
   return (
     <>
@@ -130,10 +132,10 @@ function Steps({ plan, objection, here }: { plan: Plan | null; objection: string
           </li>
         ))}
       </ol>
-      {here && <p>This page comes from that node. Go on at another one.</p>}
+      {here && <p>This node serves the console that you are using. Continue on another node's console.</p>}
       {plan.losesData && (
         <label class="check">
-          <input type="checkbox" name="lose" required /> What is on no other node may be lost.
+          <input type="checkbox" name="lose" required /> I accept that data stored only on this node may be lost.
         </label>
       )}
     </>
@@ -142,7 +144,7 @@ function Steps({ plan, objection, here }: { plan: Plan | null; objection: string
 
 const WATCHED_S = 3;
 
-/** Shows who would lead what, or have copies of queues, and has it so. */
+/** The actions that rebalance leaders and move replicas. Each shows its plan first. */
 export function Rebalance({ tell }: Pick<Props, "tell">) {
   const [asked, setAsked] = useState(false);
   const [moving, setMoving] = useState(false);
@@ -150,17 +152,17 @@ export function Rebalance({ tell }: Pick<Props, "tell">) {
     <div class="buttons">
       <button
         type="button"
-        title="Has other nodes lead some raft groups, so that each node has about the same to do."
+        title="Transfers raft group leaderships to even out the load across the nodes."
         onClick={() => setAsked(true)}
       >
         Rebalance…
       </button>
       <button
         type="button"
-        title="Has a node with more room take the copies of queues, topics and transactions of another one."
+        title="Moves a node's replicas of queues, topics and transactions to a node with more capacity."
         onClick={() => setMoving(true)}
       >
-        Move copies…
+        Move replicas…
       </button>
       {asked && <Balance tell={tell} close={() => setAsked(false)} />}
       {moving && <MoveCopies tell={tell} close={() => setMoving(false)} />}
@@ -168,21 +170,21 @@ export function Rebalance({ tell }: Pick<Props, "tell">) {
   );
 }
 
-/** Takes a move of copies back that is under way. */
+/** Cancels a replica move that is in progress. */
 export function KeepCopies({ node, tell }: Pick<Props, "tell"> & { node: number }) {
   const keep = () =>
     api.keepCopies(node).then(
-      () => tell("The copies stay where they are."),
+      () => tell("The replica move was cancelled."),
       (failure) => tell(sentence(failure)),
     );
   return (
     <button type="button" onClick={keep}>
-      Keep them there
+      Cancel move
     </button>
   );
 }
 
-/** Those of one node: the next ones are offered when they are there. */
+/** Moves the replicas of one node. The next move is offered when this one has completed. */
 function MoveCopies({ tell, close }: Pick<Props, "tell"> & { close: () => void }) {
   const [copies, setCopies] = useState<Copies | null>(null);
   const [problem, setProblem] = useState("");
@@ -193,13 +195,13 @@ function MoveCopies({ tell, close }: Pick<Props, "tell"> & { close: () => void }
   const move = copies?.moves[0];
   return (
     <Dialog
-      title="Move copies of queues to a node with more room"
+      title="Move replicas to a node with more capacity"
       action="Move"
       disabled={move === undefined}
       close={close}
       run={async () => {
         await api.moveCopies(move!.from, move!.to);
-        tell(`The copies of ${plain(move!.fromName)} are on their way to ${plain(move!.toName)}.`);
+        tell(`Moving the replicas of ${plain(move!.fromName)} to ${plain(move!.toName)}.`);
       }}
     >
       {objection !== "" && (
@@ -207,12 +209,12 @@ function MoveCopies({ tell, close }: Pick<Props, "tell"> & { close: () => void }
           <Text value={objection} max={1_000} />
         </p>
       )}
-      {copies === null && problem === "" && <p class="faint">Asks the nodes…</p>}
-      {copies !== null && objection === "" && move === undefined && <p>The copies lie well: nothing moves.</p>}
+      {copies === null && problem === "" && <p class="faint">Querying the nodes…</p>}
+      {copies !== null && objection === "" && move === undefined && <p>No replicas need to move.</p>}
       {move !== undefined && (
         <>
           <p>
-            <Text value={`The copies of ${move.fromName} go to ${move.toName}: ${move.why}.`} max={1_000} />
+            <Text value={`The replicas of ${move.fromName} will move to ${move.toName}: ${move.why}.`} max={1_000} />
           </p>
           <ol>
             {move.steps.map((step) => (
@@ -236,7 +238,7 @@ function Balance({ tell, close }: Pick<Props, "tell"> & { close: () => void }) {
   const even = shares !== null && shares.moves.length === 0;
   return (
     <Dialog
-      title="Give each node about the same to do"
+      title="Rebalance leaders"
       action="Rebalance"
       disabled={shares === null || even}
       close={close}
@@ -244,25 +246,25 @@ function Balance({ tell, close }: Pick<Props, "tell"> & { close: () => void }) {
         const done = await api.rebalance(WATCHED_S, false);
         tell(
           done.moves.length === 0
-            ? "Each node has about the same to do: nothing changes."
-            : "Within a minute each node has about the same to do.",
+            ? "The load is already balanced. Nothing was changed."
+            : "The load will be balanced within a minute.",
         );
       }}
     >
       {problem !== "" && <p class="bad">{problem}</p>}
-      {shares === null && problem === "" && <p class="faint">Watches for some seconds what each raft group has to do…</p>}
-      {even && <p>Each node has about the same to do already.</p>}
+      {shares === null && problem === "" && <p class="faint">Measuring the load of each raft group for a few seconds…</p>}
+      {even && <p>The load is already balanced.</p>}
       {shares !== null && !even && (
         <>
           <ul>
             {shares.moves.map((move) => (
               <li key={move.group}>
-                <Text value={`${move.to} leads raft group ${move.group}, ${move.percent} % of all there is to do${from(move.from)}.`} max={1_000} />
+                <Text value={`${move.to} will lead raft group ${move.group} (${move.percent} % of the load)${from(move.from)}.`} max={1_000} />
               </li>
             ))}
           </ul>
           <p>
-            <Text value={`Afterwards: ${shares.nodes.map((node) => `${node.name} ${node.percentAfter} %`).join(", ")}.`} max={1_000} />
+            <Text value={`Load afterwards: ${shares.nodes.map((node) => `${node.name} ${node.percentAfter} %`).join(", ")}.`} max={1_000} />
           </p>
         </>
       )}
@@ -271,9 +273,9 @@ function Balance({ tell, close }: Pick<Props, "tell"> & { close: () => void }) {
 }
 
 function from(node: string): string {
-  return node === "" ? "" : `, in place of ${node}`;
+  return node === "" ? "" : ` instead of ${node}`;
 }
 
 function line(invitation: Invitation): string {
-  return `Type this on the new machine, within an hour: mainstay start --join ${invitation.address} --token ${invitation.token}`;
+  return `Run this on the new machine within an hour: mainstay start --join ${invitation.address} --token ${invitation.token}`;
 }

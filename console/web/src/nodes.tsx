@@ -10,7 +10,7 @@ import { Told } from "./told";
 const EVERY_MS = 2_000;
 const BANNERS = { HEALTHY: "panel verdict", DEGRADED: "banner warn", HALTED: "banner bad" };
 
-/** The nodes of the cluster and their raft groups, and what may be lost or stopped now. */
+/** Shows the cluster's nodes, raft groups and fault tolerance, and which nodes are safe to stop. */
 export function Nodes() {
   const { epoch, overview } = useLive();
   const { value: cluster, problem } = useFollowed("cluster", api.cluster, epoch, EVERY_MS);
@@ -58,11 +58,11 @@ function Members({ cluster, here, tell }: MembersProps) {
           <tr>
             <th scope="col">Node</th>
             <th scope="col">State</th>
-            <th scope="col">May be stopped now</th>
+            <th scope="col">Safe to stop</th>
             <th scope="col" class="number">Leads</th>
-            <th scope="col" class="number">Behind</th>
-            <th scope="col">Reached at</th>
-            <th scope="col">Release</th>
+            <th scope="col" class="number">Lag</th>
+            <th scope="col">Address</th>
+            <th scope="col">Version</th>
             {tell !== null && <th scope="col">{""}</th>}
           </tr>
         </thead>
@@ -79,7 +79,7 @@ function Members({ cluster, here, tell }: MembersProps) {
 interface MemberProps {
   node: ClusterNode;
   here: boolean;
-  /** Shows what came of something; null: nothing can be done here. */
+  /** Shows the result of an action. Null if no actions are available. */
   tell: ((what: string) => void) | null;
 }
 
@@ -88,23 +88,23 @@ function Member({ node, here, tell }: MemberProps) {
   return (
     <tr>
       <th scope="row" class="name">
-        <Text value={node.name} /> <span class="faint">{here ? "this one" : `node ${node.node}`}</span>
+        <Text value={node.name} /> <span class="faint">{here ? "this node" : `node ${node.node}`}</span>
         {node.leaving ? <span class="tag">being replaced</span> : node.drained && <span class="tag">drained</span>}
       </th>
       <td>
-        <span class={up && node.impairments.length === 0 ? "status ok" : "status bad"}>{[node.state, ...node.impairments].join(", ")}</span>
+        <span class={up && node.impairments.length === 0 ? "status ok" : "status bad"}>{[up ? "up" : "down", ...node.impairments].join(", ")}</span>
       </td>
       <td class="stop">
-        {up ? <Text value={node.stopSentence} /> : <span class="faint">it is away</span>}
+        {up ? <Text value={node.stopSentence} /> : <span class="faint">already down</span>}
       </td>
       <td class="number" data-label="leads">
         {up ? counted(node.leads, "group") : "–"}
       </td>
-      <td class={(node.behind ?? 0) > 0 ? "number warn" : "number"} data-label="behind">
-        {node.behind === undefined ? "–" : node.behind === 0 ? "nothing" : counted(node.behind, "entry", "entries")}
+      <td class={(node.behind ?? 0) > 0 ? "number warn" : "number"} data-label="lag">
+        {node.behind === undefined ? "–" : node.behind === 0 ? "none" : counted(node.behind, "entry", "entries")}
       </td>
-      <td data-label="at">{node.address ? <Text value={node.address} /> : "–"}</td>
-      <td data-label="release">{node.release ? <Text value={node.release} /> : "–"}</td>
+      <td data-label="address">{node.address ? <Text value={node.address} /> : "–"}</td>
+      <td data-label="version">{node.release ? <Text value={node.release} /> : "–"}</td>
       {tell !== null && (
         <td>
           <NodeActions node={node} here={here} tell={tell} />
@@ -120,7 +120,7 @@ function Groups({ cluster }: { cluster: Cluster }) {
   return (
     <section aria-label="Raft groups">
       <h2>
-        Raft groups<small>who decides, and how far the others are</small>
+        Raft groups<small>leaders and replica lag</small>
       </h2>
       <div class="panel scroll">
         <table class="stacks groups">
@@ -130,13 +130,13 @@ function Groups({ cluster }: { cluster: Cluster }) {
               <th scope="col">Leader</th>
               <th scope="col">Voters</th>
               <th scope="col" class="number">Entries</th>
-              <th scope="col">Behind</th>
+              <th scope="col">Lag</th>
             </tr>
           </thead>
           <tbody>
             {cluster.groups.map((group) => (
               <tr key={group.name}>
-                <th scope="row">{/^\d/.test(group.name) ? `queues ${group.name}` : group.name}</th>
+                <th scope="row">{/^\d/.test(group.name) ? `data ${group.name}` : group.name}</th>
                 <td class={group.leader < 0 ? "warn" : ""} data-label="leader">
                   {group.leader < 0 ? "none" : <Text value={called(group.leader)} />}
                 </td>
@@ -146,7 +146,7 @@ function Groups({ cluster }: { cluster: Cluster }) {
                 <td class="number" data-label="entries">
                   {count(group.endOffset)}
                 </td>
-                <td data-label="behind">{late(group, called) || "nobody"}</td>
+                <td data-label="lag">{late(group, called) || "none"}</td>
               </tr>
             ))}
           </tbody>
@@ -159,6 +159,6 @@ function Groups({ cluster }: { cluster: Cluster }) {
 function late(group: ClusterGroup, called: (node: number) => string): string {
   return Object.entries(group.behind)
     .filter(([, entries]) => entries > 0)
-    .map(([node, entries]) => `${called(Number(node))} by ${count(entries)}`)
+    .map(([node, entries]) => `${called(Number(node))}: ${count(entries)}`)
     .join(", ");
 }

@@ -6,16 +6,16 @@ import { live, useLive, type Live } from "./live";
 import { Text } from "./text";
 import { linkAs } from "./address";
 
-/** The line that makes a Spring application a client of this very node. */
+/** Builds the property that points a Spring application at this node. */
 export function clientLine(overview: Overview, namespace = "default"): string {
   const address = overview.addresses.eureka ?? "http://localhost:8761";
   const eureka = new URL(address);
-  // What the node is bound to may be any address; the one that brought this page here works for sure.
+  // The node may be bound to a wildcard address. The console's own host name is known to work.
   const within = namespace === "default" ? "" : "/ns/" + encodeURIComponent(namespace);
   return `eureka.client.service-url.defaultZone=${eureka.protocol}//${location.hostname}:${eureka.port}${within}/eureka`;
 }
 
-/** Where nothing is registered: whether something was, as far as is known, and how to begin. */
+/** The empty state of the registry: its last change, if known, and how to register a service. */
 export function NoService({ overview, namespace }: { overview: Overview; namespace: string }) {
   const { events } = useLive();
   const last = events.find((each) => each.kind === "REGISTRY");
@@ -24,20 +24,20 @@ export function NoService({ overview, namespace }: { overview: Overview; namespa
     <div class="panel notice">
       {was ? (
         <p>
-          No service is registered now.{" "}
+          No services are currently registered.{" "}
           {last !== undefined && (
             <>
               The last change was at {moment(last.atMs)}: <Text value={last.text} />.
             </>
           )}{" "}
-          An application that runs registers again by itself; a new one needs this line if it is a Spring application with Eureka's
-          client:
+          Running applications register again automatically. For a new Spring application with the Eureka client, add
+          this property:
         </p>
       ) : (
-        <p>No service is registered. Add this line to a Spring application with Eureka's client and start it:</p>
+        <p>No services are registered. Add this property to a Spring application with the Eureka client and start it:</p>
       )}
       <pre tabIndex={0}>{clientLine(overview, namespace)}</pre>
-      <p>It appears here by itself.</p>
+      <p>It will appear here automatically.</p>
     </div>
   );
 }
@@ -50,19 +50,19 @@ export function ConnectionLost({ live }: { live: Live }) {
     <div class="banner bad" role="alert">
       <strong>Connection lost.</strong>{" "}
       {live.lastSeenMs === 0
-        ? "The node does not answer."
-        : `The node was last seen at ${timeOfDay(live.lastSeenMs)}, ${ago(Date.now() - live.lastSeenMs)} ago; what is shown is as it was then.`}{" "}
-      Trying again every second.
+        ? "The node is not responding."
+        : `The node was last seen at ${timeOfDay(live.lastSeenMs)}, ${ago(Date.now() - live.lastSeenMs)} ago. The data shown is from that time.`}{" "}
+      Retrying every second.
     </div>
   );
 }
 
-/** The rules that hold evictions now: that over all services first. */
+/** Returns the scopes whose evictions are suspended, the global scope first. */
 export function heldScopes({ enabled, global, services }: Protection): Scope[] {
   return enabled ? [global, ...services].filter((scope) => scope.tripped) : [];
 }
 
-/** Above the registry, if something keeps it from removing what is gone, or nothing keeps it from removing all. */
+/** The registry's banner, shown while evictions are suspended or eviction protection is off. */
 export function Held({ protection }: { protection: Protection }) {
   if (protection.enabled && heldScopes(protection).length === 0) {
     return null;
@@ -79,12 +79,13 @@ export function ProtectionOff() {
   return (
     <>
       <p>
-        <strong>Protection is off.</strong> Instances are removed when their lease ends, however many end together.
+        <strong>Eviction protection is off.</strong> Instances are evicted when their leases expire, even if many expire
+        at once.
       </p>
       {live.mayChange ? (
         <div class="buttons">
           <button type="button" onClick={() => setAsked(true)}>
-            Turn it on…
+            Turn on…
           </button>
         </div>
       ) : (
@@ -92,21 +93,21 @@ export function ProtectionOff() {
       )}
       {asked && (
         <Dialog
-          title="Turn protection on"
+          title="Turn on eviction protection"
           action="Turn on"
           close={() => setAsked(false)}
           run={async () => {
             await api.protect(true);
           }}
         >
-          <p>From then on instances stay when many stop beating together, until it is clear whether they are gone.</p>
+          <p>When many instances miss their heartbeats at once, they stay registered until it is clear whether they are down.</p>
         </Dialog>
       )}
     </>
   );
 }
 
-/** One line however many services it is about; which and why is folded. */
+/** Summarizes all suspended evictions in one line. The services and the reason are collapsed. */
 export function HeldEvictions({ protection }: { protection: Protection }) {
   const [asked, setAsked] = useState(false);
   const held = heldScopes(protection);
@@ -114,27 +115,30 @@ export function HeldEvictions({ protection }: { protection: Protection }) {
   const ofServices = services.reduce((sum, scope) => sum + scope.missing, 0);
   const missing = protection.global.tripped ? Math.max(protection.global.missing, ofServices) : ofServices;
   const sinceMs = Math.min(...held.map((scope) => scope.sinceMs));
-  // The rule over all services also counts instances of those that no rule of their own holds.
+  // The global scope also counts instances of services that are not protected individually.
   const all = ofServices === missing;
   const only = all && services.length === 1 ? services[0] : undefined;
   return (
     <>
       <p>
-        <strong>{counted(missing, "instance")} stopped beating together</strong>
+        <strong>{counted(missing, "instance")} stopped sending heartbeats at once</strong>
         {only !== undefined ? (
           <>
             , all in <Text value={only.name} />
             {only.namespace !== "default" && <> in {only.namespace}</>}
           </>
         ) : (
-          all && services.length > 1 && `, of ${counted(services.length, "service")}`
+          all && services.length > 1 && `, in ${counted(services.length, "service")}`
         )}
-        . None is removed, since {timeOfDay(sinceMs)}: the network may be broken and not they.
+        . Evictions have been suspended since {timeOfDay(sinceMs)}, because the cause may be a network failure.
       </p>
-      <p>If the network is broken, mend it: they count again with their next beat. If they are gone for good, let them go.</p>
+      <p>
+        If the network has failed, repair it: the instances recover with their next heartbeat. If they are permanently
+        down, evict them.
+      </p>
       <details>
-        <summary>{services.length > 1 ? "Which services, and why" : "Why"}</summary>
-        {/* The same rule holds the others: said once it is enough. */}
+        <summary>{services.length > 1 ? "Affected services and reason" : "Reason"}</summary>
+        {/* The same rule applies to the other scopes, so one explanation is enough. */}
         <p>{held[0]!.explanation}</p>
         {services.length > 0 && (
           <div class="panel scroll held">
@@ -171,14 +175,14 @@ export function HeldEvictions({ protection }: { protection: Protection }) {
       {live.mayChange && (
         <div class="buttons">
           <button type="button" class="danger" onClick={() => setAsked(true)}>
-            Let them go…
+            Evict instances…
           </button>
         </div>
       )}
       {asked && (
         <Dialog
-          title="Let the missing instances go"
-          action="Let them go"
+          title="Evict missing instances"
+          action="Evict"
           danger
           close={() => setAsked(false)}
           run={async () => {
@@ -188,9 +192,9 @@ export function HeldEvictions({ protection }: { protection: Protection }) {
           }}
         >
           <p>
-            {counted(missing, "instance")} that {missing === 1 ? "does" : "do"} not beat will be removed
+            {counted(missing, "instance")} without heartbeats will be evicted
             {services.length > 0 && <> from {services.length === 1 ? <Text value={services[0]!.name} /> : counted(services.length, "service")}</>}.
-            Clients stop calling them. Whoever is alive registers again with its next beat.
+            Clients stop calling them. An instance that is still running registers again with its next heartbeat.
           </p>
         </Dialog>
       )}
@@ -198,7 +202,7 @@ export function HeldEvictions({ protection }: { protection: Protection }) {
   );
 }
 
-/** A service's page, whatever namespace is shown now. */
+/** Links to a service in the given namespace, regardless of the selected one. */
 export function serviceLink(namespace: string, service: string): string {
   return linkAs({ namespace: namespace === live.home ? "" : namespace }, "registry", service);
 }

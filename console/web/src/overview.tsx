@@ -26,15 +26,15 @@ export function Overview() {
       <SpanTitle />
       <div class="plots">
         <Plot
-          title="Beats"
-          hint="Lease renewals that were taken"
+          title="Heartbeats"
+          hint="Accepted lease renewals"
           {...past}
           value={(s) => s.beatsPerS}
           format={perSecond}
           atLeast={1}
         />
         <Plot
-          title="Changes"
+          title="Registry changes"
           hint="Instances added, changed or removed"
           {...past}
           value={(s) => s.changesPerS}
@@ -43,14 +43,14 @@ export function Overview() {
         />
         <Plot
           title="Instances"
-          hint="Registered instances, whatever their status"
+          hint="Registered instances in any status"
           {...past}
           value={(s) => s.instances}
           format={count}
           atLeast={4}
         />
         <Plot
-          title="Journal written"
+          title="Journal writes"
           hint="Bytes appended to the journal by all raft groups"
           {...past}
           value={(s) => s.bytesPerS}
@@ -59,16 +59,16 @@ export function Overview() {
           inBytes
         />
         <Plot
-          title="Journal sync"
-          hint="Mean time until appended bytes were on the disk"
+          title="Journal sync time"
+          hint="Mean time to sync appended bytes to disk"
           {...past}
           value={(s) => s.syncMs}
           format={(n) => figure(n) + " ms"}
           atLeast={1}
         />
         <Plot
-          title="Memory needed"
-          hint={`Garbage is not among it; the heap of the node's JVM has at most ${bytes(overview.memory.heapMaxBytes)}`}
+          title="Memory in use"
+          hint={`Excludes garbage. The maximum heap size of the node's JVM is ${bytes(overview.memory.heapMaxBytes)}`}
           {...past}
           value={(s) => s.memoryBytes}
           format={(n) => bytes(n)}
@@ -81,7 +81,7 @@ export function Overview() {
   );
 }
 
-/** Who may come in where. */
+/** Shows which clients each listener accepts. */
 function OpenTo({ access }: { access: Record<string, string> }) {
   const whom = [...new Set(Object.values(access))];
   return (
@@ -102,7 +102,7 @@ function Tiles({ overview, protection }: { overview: Figures; protection: Protec
   return (
     <dl class="tiles panel">
       <Tile name="Node" value={overview.node} note={`${overview.version} (${overview.commit})`} />
-      <Tile name="Up for" value={duration(overview.uptimeMs).replace(/\.\d s$/, " s")} />
+      <Tile name="Uptime" value={duration(overview.uptimeMs).replace(/\.\d s$/, " s")} />
       <Tile name="Services" value={count(registry.services)} />
       <Tile
         name="Instances"
@@ -116,8 +116,8 @@ function Tiles({ overview, protection }: { overview: Figures; protection: Protec
         </>
       )}
       <Tile
-        name="Protection"
-        value={!protection.enabled ? "off" : held > 0 ? "holds" : "watching"}
+        name="Eviction protection"
+        value={!protection.enabled ? "off" : held > 0 ? "active" : "on"}
         warn={!protection.enabled || held > 0}
       />
       <Tile
@@ -125,9 +125,9 @@ function Tiles({ overview, protection }: { overview: Figures; protection: Protec
         value={journal.failed ? "failed" : journal.full ? "full" : bytes(journal.segments * journal.segmentBytes)}
         note={
           journal.failed
-            ? "no more writes until a restart"
+            ? "no writes until restart"
             : journal.full
-              ? "writes are refused"
+              ? "writes are rejected"
               : counted(journal.segments, "segment")
         }
         warn={journal.failed || journal.full}
@@ -156,7 +156,7 @@ function RaftGroups({ groups }: { groups: RaftGroup[] }) {
         <h2>
           Raft groups
           <small>
-            {led} of {groups.length} led here
+            {led} of {groups.length} led by this node
           </small>
         </h2>
       </summary>
@@ -165,13 +165,13 @@ function RaftGroups({ groups }: { groups: RaftGroup[] }) {
           <thead>
             <tr>
               <th scope="col">Group</th>
-              <th scope="col">Role here</th>
+              <th scope="col">Local role</th>
               <th scope="col" class="number">Leader</th>
               <th scope="col" class="number">Term</th>
               <th scope="col" class="number">Applied</th>
-              <th scope="col" class="number">End of log</th>
+              <th scope="col" class="number">Log end</th>
               <th scope="col" class="number">Last snapshot</th>
-              <th scope="col" class="number">Under way</th>
+              <th scope="col" class="number">Pending</th>
             </tr>
           </thead>
           <tbody>

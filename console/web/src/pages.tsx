@@ -10,7 +10,7 @@ export const SIZE = 50;
 const VHOSTS_EVERY_MS = 5_000;
 export const DEFAULT_VHOST = "/";
 
-/** A list that begins at the start: for what is never long, and told if it is. */
+/** Requests only the first page. For lists that are usually short and say so if truncated. */
 export const FIRST: Part = { page: 1, pageSize: 100, name: "", sort: "", reverse: false };
 
 export interface PartOf {
@@ -21,10 +21,10 @@ export interface PartOf {
 }
 
 /**
- * Which page of a list is shown, of what, in which order: all of it is in the address.
+ * Returns a list's page, filter and sort order, which are all stored in the URL.
  *
- * @param sort the order without another word
- * @param list tells lists of one page apart
+ * @param sort the default sort column
+ * @param list a parameter prefix that distinguishes several lists on one page
  */
 export function usePart(sort: string, list = ""): PartOf {
   const { shown } = usePlace();
@@ -50,10 +50,10 @@ export function usePart(sort: string, list = ""): PartOf {
 }
 
 /**
- * The part of a list that is here whole.
+ * Filters, sorts and pages a list in the browser.
  *
- * @param texts where the search looks
- * @param orders what the list can be ordered by
+ * @param texts returns an item's searchable strings
+ * @param orders the sort key of each sortable column
  */
 export function partOf<T>(
   all: T[],
@@ -66,7 +66,7 @@ export function partOf<T>(
   const by = orders[part.sort];
   if (by !== undefined) {
     const sign = part.reverse ? -1 : 1;
-    // Stable, so that equals stay in the order of the node.
+    // The sort is stable, so equal items keep the server's order.
     found.sort((a, b) => (by(a) === by(b) ? 0 : by(a) < by(b) ? -sign : sign));
   }
   const pages = Math.max(1, Math.ceil(found.length / part.pageSize));
@@ -82,7 +82,7 @@ interface HeadingProps {
   children: ComponentChildren;
 }
 
-/** The heading of a column by which the list can be ordered. */
+/** The heading of a sortable column. */
 export function Heading({ list, by, number = false, children }: HeadingProps) {
   const { part, order } = list;
   const sorted = part.sort === by ? (part.reverse ? "descending" : "ascending") : undefined;
@@ -101,7 +101,7 @@ export function Pager({ page, turn }: { page: Page<unknown>; turn: (page: number
   }
   const first = (page.page - 1) * SIZE + 1;
   return (
-    <nav class="pager" aria-label="Pages of the list">
+    <nav class="pager" aria-label="Pagination">
       <button type="button" disabled={page.page <= 1} onClick={() => turn(page.page - 1)}>
         Previous
       </button>
@@ -115,7 +115,7 @@ export function Pager({ page, turn }: { page: Page<unknown>; turn: (page: number
   );
 }
 
-/** Where there is more than one virtual host. */
+/** The virtual host selector, shown only if there are several. */
 export function Vhosts({ page, vhost }: { page: string[]; vhost: string }) {
   const { value } = useFollowed("vhosts", api.vhosts, 0, VHOSTS_EVERY_MS);
   if (value === null || value.length < 2) {
@@ -136,7 +136,7 @@ export function Vhosts({ page, vhost }: { page: string[]; vhost: string }) {
   );
 }
 
-/** Begins at the top: the list that led here may have been scrolled far down. */
+/** Scrolls to the top on mount, because the previous list may have been scrolled down. */
 export function useTop() {
   useEffect(() => scrollTo(0, 0), []);
 }

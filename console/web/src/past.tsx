@@ -6,7 +6,7 @@ import { samples, useLive, type Sample } from "./live";
 interface Span {
   title: string;
   spanS: number;
-  /** Between two figures that the node kept. */
+  /** The interval between two samples that the node stores. */
   stepMs: number;
 }
 
@@ -22,7 +22,10 @@ export interface Past {
   spanS: number;
 }
 
-/** The node's figures over the time that the address names. The last minutes move each second, longer times as the node notes them. */
+/**
+ * Returns the node's metrics for the time range in the URL. The five-minute range updates every
+ * second, and longer ranges as the node records samples.
+ */
 export function usePast(): Past {
   const { history } = useLive();
   const span = useSpan();
@@ -41,13 +44,13 @@ function useSpan(): string {
   return Object.hasOwn(SPANS, asked) ? asked : NOW;
 }
 
-/** Heads the plots, and chooses how far back they reach. */
+/** The heading above the charts, with the time range selector. */
 export function SpanTitle() {
   const span = useSpan();
   return (
     <div class="title span">
       <h2>{SPANS[span]!.title}</h2>
-      <div class="choices" role="group" aria-label="How far back">
+      <div class="choices" role="group" aria-label="Time range">
         {Object.entries({ [NOW]: "5 min", hour: "Hour", day: "Day" }).map(([name, label]) => (
           <button key={name} type="button" aria-pressed={span === name} onClick={() => showAs({ last: name === NOW ? "" : name }, true)}>
             {label}

@@ -8,22 +8,22 @@ const GAP = 210;
 const SLOT = 20;
 const BETWEEN = 12;
 const MARGIN = 8;
-/** Between the lines of a name or of keys. */
+/** The line height of names and routing keys. */
 const LINE = 15;
 const FONT = "12px";
-/** Keys that are written at an arrow; the tool tip has more. */
+/** The maximum number of routing keys shown at an arrow. The tooltip shows more. */
 const MOST_KEYS = 3;
-/** Where a key ends before the point of its arrow. */
+/** The gap between a routing key and the tip of its arrow. */
 const KEY_END = 12;
 const KEY_WIDTH = GAP - 40;
-/** Exchanges that lead to exchanges are drawn so deep; a cycle would have no end. */
+/** Limits the depth of exchange-to-exchange bindings, which may form a cycle. */
 const MOST_COLUMNS = 5;
 
 interface Node {
   id: string;
   name: string;
   isQueue: boolean;
-  /** Its name, whole: names that are cut may look alike. */
+  /** The full name, wrapped. Truncated names could look alike. */
   lines: string[];
   column: number;
   x: number;
@@ -35,18 +35,18 @@ interface Edge {
   from: Node;
   to: Node;
   keys: string[];
-  /** What is written at its end, in lines. */
+  /** The lines of the label at the arrowhead. */
   lines: string[];
-  /** Taken by what no binding takes. */
+  /** Whether the edge leads to an alternate exchange. */
   alternate: boolean;
   y1: number;
   y2: number;
 }
 
-/** A way that is drawn. */
+/** A binding or an alternate exchange link in the diagram. */
 export type Way = Pick<Binding, "source" | "destination" | "toExchange" | "routingKey"> & { alternate?: boolean };
 
-/** Ways between the same two are one line with all their keys. */
+/** Merges the links between the same two nodes into one edge with all their routing keys. */
 function edgesOf(ways: Way[]): { nodes: Node[]; edges: Edge[] } {
   const nodes = new Map<string, Node>();
   const edges = new Map<string, Edge>();
@@ -72,7 +72,7 @@ function edgesOf(ways: Way[]): { nodes: Node[]; edges: Edge[] } {
 
 const pen = document.createElement("canvas").getContext("2d");
 
-/** A name in lines of at most so many pixels, broken behind a point, dash or the like if there is one. */
+/** Wraps a name to `width` pixels, preferably after a dot, dash or similar separator. */
 function wrapped(name: string, width: number): string[] {
   if (pen === null) {
     return [plain(name)];
@@ -80,7 +80,7 @@ function wrapped(name: string, width: number): string[] {
   pen.font = `${FONT} ${getComputedStyle(document.documentElement).fontFamily}`;
   const lines: string[] = [];
   let line = "";
-  // Without the marks around it, which each line gets for itself.
+  // Strip the bidi isolation marks. Each line gets its own below.
   for (const character of plain(name).slice(1, -1)) {
     if (line !== "" && pen.measureText(line + character).width > width) {
       const end = Math.max(...[".", "-", "_", "/", ":", " "].map((sign) => line.lastIndexOf(sign))) + 1;
@@ -93,12 +93,12 @@ function wrapped(name: string, width: number): string[] {
   return [...lines, line].map((each) => `\u2068${each}\u2069`);
 }
 
-/** Room that an arrow takes at its end. */
+/** The height that an edge needs at its target. */
 function roomOf(edge: Edge): number {
   return SLOT + Math.max(0, edge.lines.length - 1) * LINE;
 }
 
-/** Columns from left to right: each exchange behind those that lead to it, queues last. */
+/** Lays out columns from left to right: each exchange after its sources, and queues last. */
 function arrange(nodes: Node[], edges: Edge[]): { width: number; height: number } {
   for (let round = 1; round < MOST_COLUMNS; round++) {
     for (const { from, to } of edges) {
@@ -147,7 +147,7 @@ function slot(node: Node, at: number, of: number): number {
 
 function keysOf(edge: Edge): string[] {
   if (edge.alternate) {
-    return ["what nothing takes"];
+    return ["unroutable messages"];
   }
   const keys = [...new Set(edge.keys)].filter((key) => key !== "");
   const shown = keys.slice(0, MOST_KEYS).flatMap((key) => wrapped(key, KEY_WIDTH));
@@ -157,13 +157,13 @@ function keysOf(edge: Edge): string[] {
 interface Props {
   vhost: string;
   ways: Way[];
-  /** The exchange that the picture is about. */
+  /** The exchange to highlight. */
   focus?: string;
 }
 
 const narrow = matchMedia("(max-width: 700px)");
 
-/** Which exchange leads where, by which keys: as a drawing, or where there is no room for one as an outline. */
+/** Shows exchanges and their bindings as a diagram, or as a nested list on narrow screens. */
 export function Picture(props: Props) {
   const [isNarrow, setNarrow] = useState(narrow.matches);
   useEffect(() => {
@@ -176,12 +176,12 @@ export function Picture(props: Props) {
 
 function Outline({ vhost, ways, focus }: Props) {
   if (focus !== undefined) {
-    // The tables below say no less.
+    // The tables below show the same information.
     return null;
   }
   const sources = [...new Set(ways.map((way) => way.source))].sort();
   return (
-    <ul class="panel outline" aria-label="Exchanges and where they lead">
+    <ul class="panel outline" aria-label="Exchanges and their bindings">
       {sources.map((source) => (
         <li key={source}>
           <a href={link("exchanges", vhost, source)}>
@@ -194,7 +194,7 @@ function Outline({ vhost, ways, focus }: Props) {
                   <Text value={edge.to.name} />
                 </a>
                 {edge.alternate ? (
-                  <small>what nothing takes</small>
+                  <small>unroutable messages</small>
                 ) : (
                   edge.keys
                     .filter((key) => key !== "")
@@ -218,7 +218,7 @@ function Drawing({ vhost, ways, focus }: Props) {
   const { width, height } = arrange(nodes, edges);
   return (
     <div class="panel scroll picture" tabIndex={0}>
-      <svg width={width} height={height} viewBox={`0 0 ${width} ${height}`} role="img" aria-label="Exchanges and where they lead">
+      <svg width={width} height={height} viewBox={`0 0 ${width} ${height}`} role="img" aria-label="Exchanges and their bindings">
         {edges.map((edge) => (
           <Line key={edge.from.id + " " + edge.to.id + edge.alternate} edge={edge} />
         ))}
@@ -253,7 +253,7 @@ function Line({ edge }: { edge: Edge }) {
   );
 }
 
-/** Above all lines. */
+/** Draws an edge's routing keys on top of all lines. */
 function Keys({ edge }: { edge: Edge }) {
   if (edge.lines.length === 0) {
     return null;

@@ -3,7 +3,7 @@ import uPlot from "uplot";
 import "uplot/dist/uPlot.min.css";
 import { bytes, mark, timeOfDay } from "./format";
 
-/** A page that was just opened shows less time rather than an empty plot. */
+/** The minimum time window. A newly opened page shows a short window instead of an empty chart. */
 const LEAST_WINDOW_S = 60;
 const HEIGHT = 132;
 const POWERS_OF_TWO = Array.from({ length: 48 }, (_, power) => 2 ** power);
@@ -14,20 +14,20 @@ interface Timed {
 
 interface Props<S extends Timed> {
   title: string;
-  /** What the figure means, for those who do not know. */
+  /** A tooltip that explains the metric. */
   hint: string;
   history: S[];
   value: (sample: S) => number | null;
   format: (n: number) => string;
-  /** The scale reaches at least so far, so that noise near zero does not look like an event. */
+  /** The lowest maximum of the y axis, so that noise near zero does not look like a spike. */
   atLeast: number;
-  /** True if the figure counts bytes: then the scale has whole KiB and MiB. */
+  /** True if the metric is in bytes, which puts the ticks at whole KiB and MiB. */
   inBytes?: boolean;
-  /** How far back it reaches. */
+  /** The time range in seconds. */
   spanS?: number;
 }
 
-/** One figure over time. All plots share the cursor; the heading tells the value below it. */
+/** A time series chart. All charts share one cursor, and the heading shows the value under it. */
 export function Plot<S extends Timed>({ title, hint, history, value, format, atLeast, inBytes = false, spanS = 300 }: Props<S>) {
   const root = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot | null>(null);
@@ -88,7 +88,7 @@ function options(
   return {
     width: element.clientWidth,
     height: HEIGHT,
-    // Room for half of the last time's label.
+    // Leave room for half of the last time label.
     padding: [8, 26, 0, 0],
     legend: { show: false },
     cursor: {

@@ -19,7 +19,7 @@ const APPLY_TO = {
   exchanges: "exchanges",
 };
 
-/** Rules for queues and exchanges, by their names. */
+/** Lists and edits the policies of a virtual host. */
 export function Policies({ vhost }: { vhost: string }) {
   useLive();
   const [changes, setChanges] = useState(0);
@@ -35,7 +35,7 @@ export function Policies({ vhost }: { vhost: string }) {
   return (
     <>
       <div class="title">
-        <p>Settings for all queues and exchanges whose names match. Of several, the one with the highest priority counts.</p>
+        <p>A policy configures all queues and exchanges whose names match its pattern. If several match, the highest priority wins.</p>
         <Vhosts page={["admin", "policies"]} vhost={vhost} />
         {may && !gone && (
           <button type="button" onClick={() => setEdited({})}>
@@ -45,17 +45,17 @@ export function Policies({ vhost }: { vhost: string }) {
       </div>
       <Told text={told} />
       {gone ? (
-        <p class="panel notice">This virtual host is not there (any more).</p>
+        <p class="panel notice">This virtual host does not exist.</p>
       ) : policies === null ? null : policies.length === 0 ? (
-        <p class="panel notice">There is no policy: queues follow the arguments of their declarations.</p>
+        <p class="panel notice">No policies. Queues use the arguments that they were declared with.</p>
       ) : (
         <div class="panel scroll">
           <table class="stacks">
             <thead>
               <tr>
                 <th scope="col">Policy</th>
-                <th scope="col">Names that match</th>
-                <th scope="col">For</th>
+                <th scope="col">Pattern</th>
+                <th scope="col">Applies to</th>
                 <th scope="col" class="number">
                   Priority
                 </th>
@@ -85,8 +85,8 @@ export function Policies({ vhost }: { vhost: string }) {
                   {may && (
                     <td>
                       <div class="buttons">
-                        <button type="button" aria-label={`Change policy ${plain(each.name)}`} onClick={() => setEdited(each)}>
-                          Change…
+                        <button type="button" aria-label={`Edit policy ${plain(each.name)}`} onClick={() => setEdited(each)}>
+                          Edit…
                         </button>
                         <button type="button" class="danger" aria-label={`Delete policy ${plain(each.name)}`} onClick={() => setRemoved(each)}>
                           Delete…
@@ -103,19 +103,19 @@ export function Policies({ vhost }: { vhost: string }) {
       {edited !== null && <PolicyForm vhost={vhost} policy={edited} tell={tell} close={() => setEdited(null)} />}
       {removed !== null && (
         <Dialog
-          title="Delete the policy"
+          title="Delete policy"
           action="Delete"
           danger
           close={() => setRemoved(null)}
           run={async () => {
             await api.deletePolicy(vhost, removed.name, removed.operator);
-            tell(`The policy ${plain(removed.name)} is gone.`);
+            tell(`The policy ${plain(removed.name)} was deleted.`);
           }}
         >
           <p>
-            Queues and exchanges that match <Text value={removed.pattern} /> lose at once what <Text value={removed.name} /> sets:{" "}
-            <Text value={shown(removed.definition)} max={1_000} />. Without a limit they may grow, and without a dead letter exchange refused
-            messages are dropped.
+            Queues and exchanges that match <Text value={removed.pattern} /> immediately lose the settings of{" "}
+            <Text value={removed.name} />: <Text value={shown(removed.definition)} max={1_000} />. Queues without a limit can
+            keep growing, and rejected messages are dropped if there is no dead letter exchange.
           </p>
         </Dialog>
       )}
@@ -131,9 +131,9 @@ function shown(definition: Fields): string {
 
 interface FormProps {
   vhost: string;
-  /** One that is there, and so has a virtual host, is changed; otherwise what the form begins with. */
+  /** The policy to edit if it has a virtual host. Otherwise, the initial values of a new policy. */
   policy: Partial<Policy>;
-  /** What it is about, where that is one queue. */
+  /** An explanation to show if the policy is for a single queue. */
   about?: string;
   tell: (what: string) => void;
   close: () => void;
@@ -150,10 +150,10 @@ export function PolicyForm({ vhost, policy, about, tell, close }: FormProps) {
       definition: settingsOf(fields),
       operator: policy.operator ?? fields.has("operator"),
     });
-    tell(isNew ? `The policy ${plain(name)} is in effect.` : `The policy ${plain(name)} is changed.`);
+    tell(isNew ? `The policy ${plain(name)} is in effect.` : `The policy ${plain(name)} was updated.`);
   };
   return (
-    <Dialog title={isNew ? "New policy" : "Change the policy"} action={isNew ? "Create" : "Change"} close={close} run={run}>
+    <Dialog title={isNew ? "New policy" : "Edit policy"} action={isNew ? "Create" : "Save"} close={close} run={run}>
       {about !== undefined && <p>{about}</p>}
       {isNew ? (
         <Field label="Name" name="name" value={policy.name} required />
@@ -163,19 +163,19 @@ export function PolicyForm({ vhost, policy, about, tell, close }: FormProps) {
         </p>
       )}
       <Field
-        label="Names that match"
+        label="Pattern"
         name="pattern"
         value={policy.pattern}
         required
         placeholder="^orders\."
-        note="A regular expression: ^orders\. is every name that begins with orders."
+        note="A regular expression. For example, ^orders\. matches names that start with “orders.”"
       />
       <div class="pairs">
-        <Choice label="For" name="applyTo" value={policy.applyTo ?? "queues"} choices={APPLY_TO} />
+        <Choice label="Applies to" name="applyTo" value={policy.applyTo ?? "queues"} choices={APPLY_TO} />
         <Field label="Priority" name="priority" type="number" value={policy.priority ?? 0} />
       </div>
       <Settings of={policy.definition ?? {}} />
-      {isNew && <Check label="Operator policy: a bound that other policies and arguments cannot exceed" name="operator" />}
+      {isNew && <Check label="Operator policy: caps the values of other policies and arguments" name="operator" />}
     </Dialog>
   );
 }

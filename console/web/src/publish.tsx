@@ -7,13 +7,13 @@ import { Text } from "./text";
 interface Props {
   vhost: string;
   exchange: string;
-  /** Given where it is no choice: the queue that the message is for. */
+  /** A fixed routing key, which is the name of the target queue. */
   routingKey?: string;
   tell: (what: string) => void;
   close: () => void;
 }
 
-/** One message by hand. */
+/** The dialog for publishing one message. */
 export function Publish({ vhost, exchange, routingKey, tell, close }: Props) {
   const run = async (fields: FormData) => {
     const text = (name: string) => textOf(fields, name);
@@ -26,7 +26,7 @@ export function Publish({ vhost, exchange, routingKey, tell, close }: Props) {
       persistent: fields.has("persistent"),
       ...(contentType === "" ? {} : { contentType }),
     });
-    tell(queues === 0 ? "No queue wanted the message: it is gone." : `Published to ${counted(queues, "queue")}.`);
+    tell(queues === 0 ? "The message was not routed to any queue and was dropped." : `Published to ${counted(queues, "queue")}.`);
   };
   return (
     <Dialog title="Publish a message" action="Publish" close={close} run={run}>
@@ -50,7 +50,7 @@ export function Publish({ vhost, exchange, routingKey, tell, close }: Props) {
       </label>
       <label>
         Headers
-        <textarea name="headers" rows={2} placeholder="name=value, one a line" spellcheck={false} />
+        <textarea name="headers" rows={2} placeholder="name=value, one per line" spellcheck={false} />
       </label>
       <label class="check">
         <input name="persistent" type="checkbox" defaultChecked /> Persistent

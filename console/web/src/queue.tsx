@@ -23,7 +23,7 @@ const MOVED_AT_ONCE = 10_000;
 
 type Sample = OneQueue & { atMs: number };
 
-/** What a queue was since this page was opened. */
+/** Collects samples of a queue's stats while the page is open. */
 function useHistory(queue: OneQueue | null): Sample[] {
   const [history, setHistory] = useState<Sample[]>([]);
   useEffect(() => {
@@ -36,7 +36,7 @@ function useHistory(queue: OneQueue | null): Sample[] {
 
 type Asked = "" | "limits" | "purge" | "delete" | "move" | "publish";
 
-/** One queue: what it does, what is in it, and what can be done with it. */
+/** Shows a queue with its stats, messages and actions. */
 export function Queue({ vhost, name }: { vhost: string; name: string }) {
   useTop();
   useLive();
@@ -69,7 +69,7 @@ export function Queue({ vhost, name }: { vhost: string; name: string }) {
             {!queue.exclusive && (
               <>
                 <button type="button" onClick={() => setAsked("limits")}>
-                  Change limits…
+                  Edit limits…
                 </button>
                 {queue.type !== "stream" && (
                   <>
@@ -91,7 +91,7 @@ export function Queue({ vhost, name }: { vhost: string; name: string }) {
       </div>
       <Told text={told} />
       {gone ? (
-        <p class="panel notice">This queue is not there (any more).</p>
+        <p class="panel notice">This queue does not exist.</p>
       ) : (
         queue !== null && (
           <>
@@ -113,24 +113,24 @@ export function Queue({ vhost, name }: { vhost: string; name: string }) {
       {asked === "limits" && queue !== null && <Limits queue={queue} tell={setTold} close={close} />}
       {asked === "purge" && queue !== null && (
         <Dialog
-          title="Purge the queue"
+          title="Purge queue"
           action="Purge"
           danger
           close={close}
           run={async () => {
             const { messages } = await api.purgeQueue(vhost, name);
-            setTold(`${counted(messages, "message")} dropped.`);
+            setTold(`${counted(messages, "message")} purged.`);
           }}
         >
           <p>
-            {counted(queue.ready, "ready message")} of the queue <Text value={name} /> will be gone. What consumers
-            have in hand stays.
+            {counted(queue.ready, "ready message")} in the queue <Text value={name} /> will be deleted. Unacked messages
+            are kept.
           </p>
         </Dialog>
       )}
       {asked === "delete" && queue !== null && (
         <Dialog
-          title="Delete the queue"
+          title="Delete queue"
           action="Delete"
           danger
           close={close}
@@ -140,7 +140,7 @@ export function Queue({ vhost, name }: { vhost: string; name: string }) {
           }}
         >
           <p>
-            The queue <Text value={name} /> will be gone with its bindings and {counted(queue.ready + queue.unacked, "message")}.
+            The queue <Text value={name} /> will be deleted with its bindings and {counted(queue.ready + queue.unacked, "message")}.
             {queue.consumers > 0 && ` ${counted(queue.consumers, "consumer")} will be cancelled.`}
           </p>
         </Dialog>
@@ -155,28 +155,30 @@ function Tiles({ queue }: { queue: OneQueue }) {
   return (
     <dl class="tiles panel">
       <Tile name="Ready" value={count(queue.ready)} note={lag(queue)} />
-      <Tile name="Unacknowledged" value={count(queue.unacked)} />
+      <Tile name="Unacked" value={count(queue.unacked)} />
       <Tile name="Size" value={bytes(queue.bytes)} />
       <Tile name="Consumers" value={count(queue.consumers)} warn={waits} />
-      <Tile name="Published" value={perSecond(queue.publishRate)} note={`${count(queue.published)} in all`} />
-      <Tile name="Acknowledged" value={perSecond(queue.ackRate)} note={`${count(queue.acked)} in all`} />
+      <Tile name="Published" value={perSecond(queue.publishRate)} note={`${count(queue.published)} total`} />
+      <Tile name="Acked" value={perSecond(queue.ackRate)} note={`${count(queue.acked)} total`} />
       {queue.type !== "stream" && <Tile name="Redelivered" value={count(queue.redelivered)} />}
       {queue.endOffset !== undefined && <Tile name="Next offset" value={count(queue.endOffset)} />}
-      {queue.duplicates > 0 && <Tile name="Duplicates" value={count(queue.duplicates)} note="not taken again" />}
+      {queue.duplicates > 0 && <Tile name="Duplicates" value={count(queue.duplicates)} note="dropped" />}
     </dl>
   );
 }
 
-/** How far consumers are behind: when what waits would be gone if everything went on as now. A stream keeps what was read. */
+/**
+ * Estimates when the backlog will be empty at the current rates. A stream keeps consumed messages.
+ */
 function lag(queue: OneQueue): string {
   if (queue.type === "stream") {
-    return "kept";
+    return "retained";
   }
   const gain = queue.deliverRate - queue.publishRate;
   if (queue.ready === 0 || queue.consumers === 0) {
     return "";
   }
-  return gain > 0.01 ? `gone in ${ago((queue.ready / gain) * 1_000)}` : "not shrinking";
+  return gain > 0.01 ? `empty in ${ago((queue.ready / gain) * 1_000)}` : "not shrinking";
 }
 
 function Plots({ history }: { history: Sample[] }) {
@@ -184,13 +186,13 @@ function Plots({ history }: { history: Sample[] }) {
     <>
       <h2 class="span">
         Last five minutes
-        {history.length < HISTORY && <small>kept by this page while it is open</small>}
+        {history.length < HISTORY && <small>recorded while this page is open</small>}
       </h2>
       <div class="plots four">
-        <Plot title="Ready" hint="Messages that can be delivered" history={history} value={(s) => s.ready} format={count} atLeast={10} />
+        <Plot title="Ready" hint="Messages ready for delivery" history={history} value={(s) => s.ready} format={count} atLeast={10} />
         <Plot
-          title="Unacknowledged"
-          hint="Messages that consumers have in hand"
+          title="Unacked"
+          hint="Messages delivered but not yet acknowledged"
           history={history}
           value={(s) => s.unacked}
           format={count}
@@ -198,7 +200,7 @@ function Plots({ history }: { history: Sample[] }) {
         />
         <Plot
           title="Published"
-          hint="Messages that the queue took"
+          hint="Messages accepted by the queue"
           history={history}
           value={(s) => s.publishRate}
           format={perSecond}
@@ -206,7 +208,7 @@ function Plots({ history }: { history: Sample[] }) {
         />
         <Plot
           title="Delivered"
-          hint="Messages given to consumers"
+          hint="Messages delivered to consumers"
           history={history}
           value={(s) => s.deliverRate}
           format={perSecond}
@@ -235,7 +237,7 @@ function Consumers({ queue }: { queue: OneQueue }) {
         <small>{value.found > value.items.length && `the first ${value.items.length} of ${count(value.found)}`}</small>
       </h2>
       {value.items.length === 0 ? (
-        <p class="panel notice">Nobody consumes from this queue.</p>
+        <p class="panel notice">This queue has no consumers.</p>
       ) : (
         <div class="panel scroll">
           <table class="consumers">
@@ -244,11 +246,11 @@ function Consumers({ queue }: { queue: OneQueue }) {
                 <th scope="col">Client</th>
                 <th scope="col">Tag</th>
                 <th scope="col" class="number">Prefetch</th>
-                <th scope="col" class="number" title="Delivered on its channel and not acknowledged">In hand</th>
+                <th scope="col" class="number" title="Delivered on its channel and not acknowledged">Unacked</th>
                 {stream && (
                   <>
-                    <th scope="col" class="number" title="Offset of the message that it is given next">Next offset</th>
-                    <th scope="col" class="number" title="Messages of the stream that it was not given yet">Behind</th>
+                    <th scope="col" class="number" title="Offset of the next message to deliver">Next offset</th>
+                    <th scope="col" class="number" title="Stream messages not yet delivered to this consumer">Lag</th>
                   </>
                 )}
               </tr>
@@ -279,7 +281,7 @@ function ConsumerRow({ consumer, stream }: { consumer: Consumer; stream: boolean
       <td class="name">
         <Text value={consumer.tag} />
         {consumer.exclusive && <span class="tag">exclusive</span>}
-        {!consumer.active && <span class="tag">waits for its turn</span>}
+        {!consumer.active && <span class="tag">standby</span>}
       </td>
       <td class="number">{consumer.prefetch === 0 ? "no limit" : count(consumer.prefetch)}</td>
       <td class="number">{consumer.autoAck ? "auto-ack" : count(consumer.channelUnacked)}</td>
@@ -304,7 +306,7 @@ function BindingsOf({ queue, tell }: { queue: OneQueue; tell: (what: string) => 
     <Bindings
       vhost={queue.vhost}
       title="Bindings"
-      none="Only the default exchange leads here, by the queue's name."
+      none="No bindings. Only the default exchange routes to this queue, by its name."
       bindings={value}
       other="source"
       tell={tell}
@@ -313,7 +315,7 @@ function BindingsOf({ queue, tell }: { queue: OneQueue; tell: (what: string) => 
   );
 }
 
-/** Where a cluster has the queue. */
+/** Shows the queue's leader and replicas in a cluster. */
 function Copies({ queue }: { queue: OneQueue }) {
   const members = queue.members;
   if (members === undefined) {
@@ -321,14 +323,14 @@ function Copies({ queue }: { queue: OneQueue }) {
   }
   const away = members.filter((node) => !(queue.online ?? []).includes(node));
   return (
-    <section aria-label="Copies">
-      <h2>Copies</h2>
+    <section aria-label="Replicas">
+      <h2>Replicas</h2>
       <div class="panel">
         <FieldTable
           fields={{
-            "led by": queue.leader ?? "nobody at the moment",
-            "kept by": members.join(", "),
-            ...(away.length === 0 ? {} : { away: away.join(", ") }),
+            leader: queue.leader ?? "none",
+            replicas: members.join(", "),
+            ...(away.length === 0 ? {} : { down: away.join(", ") }),
           }}
         />
       </div>
@@ -348,14 +350,14 @@ function Settings({ queue }: { queue: OneQueue }) {
     <section aria-label="Settings">
       <h2>Settings</h2>
       {nothing ? (
-        <p class="panel notice">No limits, no dead letters, no arguments.</p>
+        <p class="panel notice">No limits, dead-lettering or arguments.</p>
       ) : (
         <div class="panel">
           {Object.keys(settings).length > 0 && <FieldTable fields={settings} />}
           {Object.keys(policies).length > 0 && <FieldTable fields={policies} />}
           {Object.keys(declared).length > 0 && (
             <>
-              <p class="caption">Arguments of its declaration</p>
+              <p class="caption">Declared arguments</p>
               <FieldTable fields={declared} />
             </>
           )}
@@ -366,29 +368,29 @@ function Settings({ queue }: { queue: OneQueue }) {
 }
 
 const LIMITS: Record<string, [string, (n: number) => string]> = {
-  messageTtlMs: ["Messages live", lasting],
-  expiresMs: ["Unused it goes after", lasting],
-  maxLength: ["Ready messages at most", count],
-  maxBytes: ["Ready bytes at most", (n) => bytes(n)],
-  maxPriority: ["Highest priority", count],
-  deliveryLimit: ["Deliveries may fail", (n) => counted(n, "time")],
-  maxAgeMs: ["Oldest message", lasting],
-  consumerTimeoutMs: ["Time to acknowledge", (n) => (n === 0 ? "no limit" : lasting(n))],
+  messageTtlMs: ["Message TTL", lasting],
+  expiresMs: ["Expires when unused for", lasting],
+  maxLength: ["Max length (ready messages)", count],
+  maxBytes: ["Max length (ready bytes)", (n) => bytes(n)],
+  maxPriority: ["Max priority", count],
+  deliveryLimit: ["Delivery limit", (n) => counted(n, "failed delivery", "failed deliveries")],
+  maxAgeMs: ["Max age", lasting],
+  consumerTimeoutMs: ["Consumer timeout", (n) => (n === 0 ? "no limit" : lasting(n))],
 };
 
 const WORDS: Record<string, string> = {
-  overflow: "When it is full",
-  deadLetterExchange: "Dead letters to exchange",
-  deadLetterRoutingKey: "Dead letters with key",
+  overflow: "Overflow behaviour",
+  deadLetterExchange: "Dead letter exchange",
+  deadLetterRoutingKey: "Dead letter routing key",
   singleActiveConsumer: "Single active consumer",
 };
 
-/** `3 s` exactly, not `3.0 s`. */
+/** Formats a duration exactly: `3 s`, not `3.0 s`. */
 function lasting(ms: number): string {
   return ms % 1_000 !== 0 || ms === 0 ? `${count(ms)} ms` : span(ms);
 }
 
-/** Settings in effect as people say them; what this page does not know yet keeps its name. */
+/** Labels and formats the effective settings. An unknown setting keeps its API name. */
 function inWords(settings: Record<string, unknown>): Record<string, unknown> {
   const words: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(settings)) {
@@ -402,7 +404,7 @@ function inWords(settings: Record<string, unknown>): Record<string, unknown> {
   return words;
 }
 
-/** A declaration stays as it is for life; what may change comes from a policy, so this makes one for the queue alone, or changes it. */
+/** Creates or edits a policy for this queue only, because a queue's arguments are immutable. */
 function Limits({ queue, tell, close }: { queue: OneQueue; tell: (what: string) => void; close: () => void }) {
   const { value: policies } = useFollowed("policies of " + queue.vhost, () => api.policies(queue.vhost), 0);
   if (policies === null) {
@@ -415,14 +417,14 @@ function Limits({ queue, tell, close }: { queue: OneQueue; tell: (what: string) 
     ? present
     : { name: freeName(queue.name, policies), pattern, applyTo: "queues", priority: (present?.priority ?? 0) + 1, definition: present?.definition ?? {} };
   const about = own
-    ? "This policy is for this queue alone."
+    ? "This policy applies only to this queue."
     : present === undefined
-      ? "A declaration stays as it is for life. A policy for this queue alone sets what may change; where both have a limit, the lower one holds."
-      : `The policy ${plain(present.name)} is for other queues, too. This one goes before it, for this queue alone, and begins as a copy.`;
+      ? "A queue's arguments cannot change, so this creates a policy for this queue only. If both set a limit, the lower one applies."
+      : `The policy ${plain(present.name)} also applies to other queues. The new policy starts as a copy of it and takes precedence for this queue only.`;
   return <PolicyForm vhost={queue.vhost} policy={policy} about={about} tell={tell} close={close} />;
 }
 
-/** A policy that is there must not be overwritten by one that only has the queue's name. */
+/** Returns an unused policy name based on the queue's name, so that no policy is overwritten. */
 function freeName(queue: string, policies: Policy[]): string {
   const taken = new Set(policies.map((each) => each.name));
   let name = queue;
@@ -432,7 +434,7 @@ function freeName(queue: string, policies: Policy[]): string {
   return name;
 }
 
-/** Dead letters know where they died first; that is the target that is offered. */
+/** Moves messages to another queue. For dead letters, it suggests their original queue. */
 function Move({ queue, tell, close }: { queue: OneQueue; tell: (what: string) => void; close: () => void }) {
   const [target, setTarget] = useState("");
   const [died, setDied] = useState(false);
@@ -448,7 +450,7 @@ function Move({ queue, tell, close }: { queue: OneQueue; tell: (what: string) =>
         }
       },
       () => {
-        // Nothing is offered then.
+        // No target is suggested.
       },
     );
     return () => {
@@ -462,7 +464,8 @@ function Move({ queue, tell, close }: { queue: OneQueue; tell: (what: string) =>
     let stopped = "";
     while (moved < all && stopped === "" && !ended.current) {
       const part = await api.move(queue.vhost, queue.name, target, Math.min(MOVED_AT_ONCE, all - moved));
-      // What was ready at the first call bounds it all: a message that comes back is not moved again.
+      // The ready count of the first call caps the total, so a message that returns is not moved
+      // again.
       all = moved === 0 ? Math.min(asked, part.ready) : all;
       moved += part.moved;
       stopped = part.stopped;
@@ -472,18 +475,18 @@ function Move({ queue, tell, close }: { queue: OneQueue; tell: (what: string) =>
       }
     }
     if (stopped !== "") {
-      throw new Refusal(409, `${counted(moved, "message")} moved, then it ended: ${stopped}`);
+      throw new Refusal(409, `${counted(moved, "message")} moved before the move stopped: ${stopped}`);
     }
     tell(`${counted(moved, "message")} moved to ${plain(target)}.`);
   };
   return (
     <Dialog title="Move messages" action="Move" close={close} run={run}>
       <p>
-        From the head of <Text value={queue.name} />, in their order and as they are.
-        {died && " Its first message is a dead letter: the queue where it died first is filled in."}
+        Moves messages from the head of <Text value={queue.name} />, in order and unchanged.
+        {died && " The first message is a dead letter, so its original queue is filled in as the target."}
       </p>
       <label>
-        To queue
+        Target queue
         <input
           name="target"
           required
@@ -494,7 +497,7 @@ function Move({ queue, tell, close }: { queue: OneQueue; tell: (what: string) =>
         />
       </label>
       <label>
-        At most
+        Max messages
         <input name="limit" type="number" min="1" placeholder={`all ${count(queue.ready)}`} />
       </label>
       {progress !== "" && <p role="status">{progress}</p>}

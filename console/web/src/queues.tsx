@@ -16,7 +16,7 @@ const EVERY_MS = 1_000;
 
 export const perSecond = (n: number) => figure(n) + "/s";
 
-/** All queues of a virtual host with what they do now. */
+/** Lists the queues of a virtual host with their current stats. */
 export function Queues({ vhost }: { vhost: string }) {
   const { overview } = useLive();
   const past = usePast();
@@ -53,15 +53,15 @@ export function Queues({ vhost }: { vhost: string }) {
       <div class="plots four">
         <Plot
           title="Ready"
-          hint="Messages of all queues that can be delivered"
+          hint="Messages ready for delivery in all queues"
           {...past}
           value={(s) => s.ready}
           format={count}
           atLeast={10}
         />
         <Plot
-          title="Unacknowledged"
-          hint="Messages that consumers have in hand"
+          title="Unacked"
+          hint="Messages delivered but not yet acknowledged"
           {...past}
           value={(s) => s.unacked}
           format={count}
@@ -69,7 +69,7 @@ export function Queues({ vhost }: { vhost: string }) {
         />
         <Plot
           title="Published"
-          hint="Messages that queues took; one that goes to three queues counts three times"
+          hint="Messages accepted by queues; a message routed to three queues counts three times"
           {...past}
           value={(s) => s.publishedPerS}
           format={perSecond}
@@ -77,7 +77,7 @@ export function Queues({ vhost }: { vhost: string }) {
         />
         <Plot
           title="Delivered"
-          hint="Messages given to consumers"
+          hint="Messages delivered to consumers"
           {...past}
           value={(s) => s.deliveredPerS}
           format={perSecond}
@@ -85,13 +85,13 @@ export function Queues({ vhost }: { vhost: string }) {
         />
       </div>
       {gone ? (
-        <p class="panel notice">This virtual host is not there (any more).</p>
+        <p class="panel notice">This virtual host does not exist.</p>
       ) : problem !== "" ? (
         <p class="panel notice">{problem}</p>
       ) : page === null ? null : page.total === 0 ? (
         <FirstQueue />
       ) : page.found === 0 ? (
-        <p class="panel notice list">No queue has this text in its name.</p>
+        <p class="panel notice list">No queue name matches the search.</p>
       ) : (
         <div class="list">
           <div class="panel scroll">
@@ -144,17 +144,17 @@ function Row({ queue }: { queue: Queue }) {
   );
 }
 
-/** Where there is little room, what is zero is left out. */
+/** Returns a number cell's classes. Narrow screens hide cells that are zero. */
 function number(n: number): string {
   return n === 0 ? "number nil" : "number";
 }
 
-/** What is unusual about a queue. */
+/** Tags for a queue's non-default state and properties. */
 export function Tags({ queue }: { queue: Queue }) {
   return (
     <>
       {queue.state === "down" && (
-        <span class="tag warn" title="Its raft group is out of service: nothing can be asked of it, and its figures are those that it had">
+        <span class="tag warn" title="Its raft group is out of service. The queue accepts no requests, and its stats are the last known values.">
           down
         </span>
       )}
@@ -175,7 +175,7 @@ function FirstQueue() {
   const port = address === undefined ? "5672" : new URL(address).port || "5672";
   return (
     <div class="panel notice list">
-      <p>There is no queue here. An application with a RabbitMQ client declares its own: give it this address.</p>
+      <p>No queues. Applications declare their own queues: point a RabbitMQ client at this address.</p>
       <pre tabIndex={0}>{`spring.rabbitmq.addresses=amqp://${location.hostname}:${port}`}</pre>
     </div>
   );

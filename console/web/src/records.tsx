@@ -18,7 +18,7 @@ interface Seen {
   key: string;
 }
 
-/** Records of one partition, from a place on. No consumer notices. */
+/** Browses the records of one partition from a given position, without affecting consumers. */
 export function Records({ topic }: { topic: OneTopic }) {
   const [seen, setSeen] = useState<Seen | null>(null);
   const [problem, setProblem] = useState("");
@@ -51,9 +51,9 @@ export function Records({ topic }: { topic: OneTopic }) {
           choices={Object.fromEntries(topic.partitions.map((each) => [String(each.partition), String(each.partition)]))}
         />
         <Field label="From" name="from" value="latest" offers={["latest", "earliest"]} note="latest, earliest, an offset, or a time such as 2026-12-24T18:00:00Z" />
-        <Field label="With the key" name="key" placeholder="any" />
+        <Field label="Key" name="key" placeholder="any" />
         <div class="buttons">
-          <button type="submit">Look</button>
+          <button type="submit">Browse</button>
         </div>
       </form>
       {problem !== "" && (
@@ -64,7 +64,7 @@ export function Records({ topic }: { topic: OneTopic }) {
       {seen !== null && (
         <>
           {seen.items.length === 0 ? (
-            <p class="panel notice">No such record before offset {count(seen.next)}.</p>
+            <p class="panel notice">No matching records before offset {count(seen.next)}.</p>
           ) : (
             <div class="panel scroll">
               <table class="stacks" onKeyDown={walkRows}>
@@ -87,7 +87,7 @@ export function Records({ topic }: { topic: OneTopic }) {
           )}
           {seen.next < end && (
             <button type="button" onClick={() => void look(seen.partition, String(seen.next), seen.key)}>
-              Go on from {count(seen.next)}
+              Continue from offset {count(seen.next)}
             </button>
           )}
         </>
@@ -106,9 +106,9 @@ function Row({ record, open, toggle }: { record: LogRecord; open: boolean; toggl
         <th scope="row" class="name">
           <button data-row class="row disclose" type="button" aria-expanded={open} onClick={toggle}>
             {payload === null ? (
-              <span class="faint">none: deletes the key</span>
+              <span class="faint">tombstone</span>
             ) : record.encoding === "base64" ? (
-              <span class="faint">{bytes(record.bytes)} of no text</span>
+              <span class="faint">{bytes(record.bytes)} of binary data</span>
             ) : (
               <Text value={payload} max={100} />
             )}

@@ -68,7 +68,10 @@ function sum(services: Service[], what: "instances" | "up"): number {
   return services.reduce((total, each) => total + each[what], 0);
 }
 
-/** Where there is more than one namespace. Names are text: the people who register choose them. */
+/**
+ * The namespace selector, shown only if there are several. Clients choose the names, so they are
+ * rendered as plain text.
+ */
 function Namespaces() {
   const { namespace, namespaces } = useLive();
   if (namespaces.length < 2) {
@@ -122,7 +125,7 @@ function Services({ list, page, selected, protection }: ServicesProps) {
                 Up
               </Heading>
               <Heading list={list} by="all" number>
-                All
+                Total
               </Heading>
             </tr>
           </thead>
@@ -133,7 +136,7 @@ function Services({ list, page, selected, protection }: ServicesProps) {
                   <a data-row class="row" href={to(each.service)} aria-current={each.service === selected ? "true" : undefined}>
                     <Text value={each.service} />
                   </a>
-                  {held.has(each.service) && <span class="tag warn">held</span>}
+                  {held.has(each.service) && <span class="tag warn">protected</span>}
                 </th>
                 <td class={each.up < each.instances ? "number warn" : "number"}>{count(each.up)}</td>
                 <td class="number">{count(each.instances)}</td>

@@ -10,10 +10,10 @@ import { Text } from "./text";
 import { Trial } from "./trial";
 
 const EVERY_MS = 1_000;
-/** Rates and times of a route are those of its last seconds. */
+/** The number of polls, one per second, that a route's rates and latencies cover. */
 const WINDOW = 10;
 const HISTORY = 300;
-/** What is counted together: up to this time, then up to twice as much, and so on. */
+/** The upper bound of the first latency bucket. Each further bucket doubles it. */
 const FIRST_MS = 0.25;
 
 interface Recent {
@@ -26,7 +26,7 @@ interface Recent {
 
 type Sample = Recent & { atMs: number; running: number };
 
-/** How long that share took at most; null if there was none. */
+/** Returns the upper bound of the bucket that contains the quantile, or null without requests. */
 function within(times: number[], share: number): number | null {
   const all = times.reduce((sum, each) => sum + each, 0);
   let seen = 0;
@@ -39,7 +39,7 @@ function within(times: number[], share: number): number | null {
   return null;
 }
 
-/** What happened between two looks. A node that started again counts from zero. */
+/** Computes rates between two polls. The counters start from zero when the node restarts. */
 function between(before: RouteTotals, after: RouteTotals, seconds: number): Recent {
   const fresh = after.requests < before.requests;
   const rate = (of: (totals: RouteTotals) => number) => Math.max(0, of(after) - (fresh ? 0 : of(before))) / seconds;
@@ -60,11 +60,11 @@ interface Seen {
 
 interface Watched {
   history: Sample[];
-  /** By the id of a route; nothing of one that was seen once. */
+  /** By route id. A route has no entry until it has been polled twice. */
   recent: Map<string, Recent>;
 }
 
-/** The node counts since its start; what is live is the difference of two looks. */
+/** Derives current rates from the node's cumulative counters. */
 function useRates(page: RoutePage | null): Watched {
   const looks = useRef<Seen[]>([]);
   const [watched, setWatched] = useState<Watched>({ history: [], recent: new Map() });
@@ -96,7 +96,7 @@ function useRates(page: RoutePage | null): Watched {
 const perSecond = (n: number) => figure(n) + "/s";
 const ms = (n: number) => (n >= 1_000 ? figure(n / 1_000) + " s" : figure(n) + " ms");
 
-/** The gateway's routes with what they do now, and a form that tries a request out. */
+/** Lists the gateway's routes with their current stats, and the route tester. */
 export function Routes() {
   const list = usePart("");
   const { value: page, problem } = useFollowed(
@@ -110,7 +110,7 @@ export function Routes() {
     <div class="listing">
       <div class="title">
         <h1>Routes</h1>
-        {page !== null && <p>{counted(page.total, "route")}, as they are asked</p>}
+        {page !== null && <p>{counted(page.total, "route")}, in match order</p>}
         <Search label="Find a route" value={list.part.name} onInput={list.find} />
       </div>
       {problem !== "" ? (
@@ -121,7 +121,7 @@ export function Routes() {
         <>
           <Plots history={history} />
           {page.found === 0 ? (
-            <p class="panel notice list">No route has this text in its id, target or predicates.</p>
+            <p class="panel notice list">No route ID, target or predicate matches the search.</p>
           ) : (
             <div class="list">
               <div class="panel scroll">
@@ -129,14 +129,14 @@ export function Routes() {
                   <thead>
                     <tr>
                       <Heading list={list} by="id">Route</Heading>
-                      <th scope="col">Leads to</th>
+                      <th scope="col">Target</th>
                       <th scope="col" class="number">Requests</th>
                       <th scope="col" class="number">4xx</th>
                       <th scope="col" class="number">5xx</th>
-                      <Heading list={list} by="running" number>Running</Heading>
+                      <Heading list={list} by="running" number>In flight</Heading>
                       <th scope="col" class="number">Median</th>
                       <th scope="col" class="number">p99</th>
-                      <Heading list={list} by="requests" number>In all</Heading>
+                      <Heading list={list} by="requests" number>Total</Heading>
                       <Heading list={list} by="serverErrors" number>Failed</Heading>
                     </tr>
                   </thead>
@@ -162,13 +162,13 @@ function Plots({ history }: { history: Sample[] }) {
     <>
       <h2 class="span">
         Last five minutes
-        {history.length < HISTORY && <small>kept by this page while it is open</small>}
+        {history.length < HISTORY && <small>recorded while this page is open</small>}
       </h2>
       <div class="plots four">
-        <Plot title="Requests" hint="Answered by all routes of this node" history={history} value={(s) => s.requestsPerS} format={perSecond} atLeast={1} />
-        <Plot title="Errors" hint="Answers with a status of 500 and above" history={history} value={(s) => s.serverErrorsPerS} format={perSecond} atLeast={1} />
-        <Plot title="Median" hint="Half of the requests took no longer" history={history} value={(s) => s.medianMs} format={ms} atLeast={1} />
-        <Plot title="p99" hint="All but one of a hundred requests took no longer" history={history} value={(s) => s.p99Ms} format={ms} atLeast={1} />
+        <Plot title="Requests" hint="Requests completed by all routes on this node" history={history} value={(s) => s.requestsPerS} format={perSecond} atLeast={1} />
+        <Plot title="Errors" hint="Responses with status 500 or higher" history={history} value={(s) => s.serverErrorsPerS} format={perSecond} atLeast={1} />
+        <Plot title="Median" hint="Median request latency" history={history} value={(s) => s.medianMs} format={ms} atLeast={1} />
+        <Plot title="p99" hint="99th percentile of request latency" history={history} value={(s) => s.p99Ms} format={ms} atLeast={1} />
       </div>
     </>
   );
@@ -196,10 +196,10 @@ function Row({ route, recent }: { route: Route; recent: Recent | undefined }) {
       <td class="number" data-label="requests">{rate(recent?.requestsPerS)}</td>
       <td class={hides(recent?.clientErrorsPerS)} data-label="4xx">{rate(recent?.clientErrorsPerS)}</td>
       <td class={hides(recent?.serverErrorsPerS) + (recent?.serverErrorsPerS ? " warn" : "")} data-label="5xx">{rate(recent?.serverErrorsPerS)}</td>
-      <td class={hides(route.running)} data-label="running">{count(route.running)}</td>
+      <td class={hides(route.running)} data-label="in flight">{count(route.running)}</td>
       <td class={hides(recent?.medianMs)} data-label="median">{time(recent?.medianMs)}</td>
       <td class={hides(recent?.p99Ms)} data-label="p99">{time(recent?.p99Ms)}</td>
-      <td class="number" data-label="in all">{count(route.requests)}</td>
+      <td class="number" data-label="total">{count(route.requests)}</td>
       <td class={hides(route.serverErrors)} data-label="failed">{count(route.serverErrors)}</td>
     </tr>
   );
@@ -208,7 +208,7 @@ function Row({ route, recent }: { route: Route; recent: Recent | undefined }) {
 function FirstRoute() {
   return (
     <div class="panel notice list">
-      <p>There is no route yet. The file of a Spring Cloud Gateway is taken as it is, or make one by hand:</p>
+      <p>No routes yet. Import a Spring Cloud Gateway configuration file unchanged, or create a route:</p>
       <pre tabIndex={0}>{"mainstay route import application.yml\nmainstay route create orders lb://orders --when 'Path=/orders/**'"}</pre>
     </div>
   );

@@ -1,17 +1,17 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 
-/** The address is not written with each letter: browsers bound how often. */
+/** Debounces URL updates, because browsers limit their rate. */
 const PAUSE_MS = 120;
 
 interface Props {
   label: string;
   value: string;
   onInput: (value: string) => void;
-  /** Whether `/` leads here: one field of a page. */
+  /** Whether the `/` key focuses this field. True for one field per page. */
   slash?: boolean;
 }
 
-/** Narrows a list. `/` comes here from anywhere on the page, Escape empties it, the arrow leads down into the list. */
+/** Filters a list. `/` focuses the field, Escape clears it, and the down arrow enters the list. */
 export function Search({ label, value, onInput, slash: isFirst = true }: Props) {
   const field = useRef<HTMLInputElement>(null);
   const [typed, setTyped] = useState(value);
@@ -19,7 +19,7 @@ export function Search({ label, value, onInput, slash: isFirst = true }: Props) 
   const timer = useRef(0);
   useEffect(() => {
     if (value !== told.current) {
-      // Changed by Back or by a link.
+      // The value was changed by the Back button or a link.
       told.current = value;
       setTyped(value);
     }
@@ -74,7 +74,7 @@ export function Search({ label, value, onInput, slash: isFirst = true }: Props) 
   );
 }
 
-/** Arrow keys, Home and End walk over the links or buttons that open a table's rows. */
+/** Moves the focus between a table's row links with the arrow keys, Home and End. */
 export function walkRows(event: KeyboardEvent & { currentTarget: HTMLElement }) {
   const stops = [...event.currentTarget.querySelectorAll<HTMLElement>("[data-row]")];
   const at = stops.indexOf(document.activeElement as HTMLElement);

@@ -2,14 +2,14 @@ import { useEffect, useState } from "preact/hooks";
 
 const KEPT = 300;
 
-/** Figures that this page took while it was open, of what grows and of how fast. */
+/** A sample of a value and its growth rate, taken while the page is open. */
 export interface Seen {
   atMs: number;
   figure: number;
   perS: number | null;
 }
 
-/** @param figure null: not known yet */
+/** @param figure the current value, or null if it is not known yet */
 export function useSeen(figure: number | null, at: unknown): Seen[] {
   const [seen, setSeen] = useState<Seen[]>([]);
   useEffect(() => {

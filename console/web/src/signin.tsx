@@ -2,7 +2,7 @@ import { useState } from "preact/hooks";
 import { Refusal } from "./api";
 import { live } from "./live";
 
-/** Shown when the node wants to know who asks. */
+/** The sign-in form, shown when the node requires authentication. */
 export function SignIn() {
   const [problem, setProblem] = useState("");
   const [busy, setBusy] = useState(false);
@@ -15,9 +15,9 @@ export function SignIn() {
     } catch (failure) {
       setProblem(
         !(failure instanceof Refusal)
-          ? "The node does not answer."
+          ? "The node is not responding."
           : failure.status === 401
-            ? "User or password is wrong."
+            ? "Incorrect user name or password."
             : failure.message,
       );
       setBusy(false);
@@ -43,7 +43,7 @@ export function SignIn() {
         Sign in
       </button>
       <p class="faint">
-        Users are made by an admin: <code>mainstay user add NAME</code>
+        An admin creates users with <code>mainstay user create NAME</code>
       </p>
     </form>
   );

@@ -8,7 +8,7 @@ import { Text } from "./text";
 const SHOWN = 50;
 const EVERY_MS = 2_000;
 
-/** Who is told of changes over the streaming protocol, those that are behind for longest first; of one service if one is given. */
+/** Lists streaming protocol subscribers, largest lag first, optionally for one service. */
 export function Subscribers({ namespace, service }: { namespace: string; service: string | null }) {
   const { epoch } = useLive();
   const to = useServiceLink();
@@ -19,7 +19,7 @@ export function Subscribers({ namespace, service }: { namespace: string; service
     EVERY_MS,
   );
   if (value === null || value.subscriptions === 0) {
-    // Most applications may well speak Eureka's protocol and never subscribe.
+    // Eureka clients never subscribe, so having no subscribers is normal.
     return null;
   }
   return (
@@ -28,21 +28,21 @@ export function Subscribers({ namespace, service }: { namespace: string; service
         Subscribers
         <small>
           {counted(value.subscriptions, "subscription")}
-          {value.behind > 0 && `, ${count(value.behind)} behind`}
+          {value.behind > 0 && `, ${count(value.behind)} lagging`}
         </small>
       </h2>
       <div class="panel scroll">
         <table class="stacks subscribers">
           <thead>
             <tr>
-              <th scope="col">Who</th>
+              <th scope="col">Client</th>
               {service === null && <th scope="col">Service</th>}
               <th scope="col">Selector</th>
               <th scope="col" class="number">
                 Revision
               </th>
               <th scope="col" class="number">
-                Behind
+                Lag
               </th>
             </tr>
           </thead>
@@ -63,7 +63,7 @@ export function Subscribers({ namespace, service }: { namespace: string; service
                 <td class="number" data-label="revision">
                   {count(each.revision)}
                 </td>
-                <td class={each.behindMs > 0 ? "number warn" : "number"} data-label="behind">
+                <td class={each.behindMs > 0 ? "number warn" : "number"} data-label="lag">
                   {each.behindMs > 0 ? duration(each.behindMs) : "–"}
                 </td>
               </tr>
@@ -72,7 +72,7 @@ export function Subscribers({ namespace, service }: { namespace: string; service
         </table>
         {value.subscriptions > value.items.length && (
           <p class="more">
-            The first {count(value.items.length)} of {count(value.subscriptions)}: those that are behind for longest.
+            Showing the {count(value.items.length)} of {count(value.subscriptions)} with the largest lag.
           </p>
         )}
       </div>

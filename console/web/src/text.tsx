@@ -1,15 +1,17 @@
 import type { ComponentChildren } from "preact";
 
-/** What is invisible, turns the direction of what follows, or looks like a space and is none. */
+/** Matches characters that are invisible, change the text direction, or only look like a space. */
 const HIDDEN = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}\p{Co}\p{Cn}\p{Default_Ignorable_Code_Point}\u2800]|(?! )\p{Zs}/u;
 const MARK = /\p{M}/u;
-/** Any name whole, also one of hidden characters only: names that are cut may look alike. */
+/**
+ * Long enough for any name, even one of only hidden characters. Truncated names could look alike.
+ */
 const NAME = 8_000;
-/** More marks on one letter than any language has, which would cover the lines above and below. */
+/** No language needs more combining marks on one letter. More would cover adjacent lines. */
 const MOST_MARKS = 3;
 const SHORT: Record<string, string> = { "\n": "\\n", "\r": "\\r", "\t": "\\t", "\0": "\\0" };
 
-/** A stretch of text, or the name of a character that must not be drawn. */
+/** A run of text, or the escape for a character that must not be rendered. */
 type Piece = { text: string; hidden: boolean };
 
 function codeOf(character: string): string {
@@ -17,8 +19,8 @@ function codeOf(character: string): string {
 }
 
 /**
- * @param max characters as they are shown, so that a name of hidden ones gets no more room than another
- * @param drawn characters that are drawn although they are control characters
+ * @param max the limit in displayed characters, so that escapes count at their full length
+ * @param drawn control characters to render unescaped
  */
 function piecesOf(value: string, max: number, drawn: string): { pieces: Piece[]; cut: boolean } {
   const pieces: Piece[] = [];
@@ -60,8 +62,8 @@ function lengthOf(value: string): number {
 }
 
 /**
- * Text that a client chose, where only plain text can stand: titles of the window, tool tips, drawings. Characters that must not be drawn
- * are named, and the whole is isolated so that its direction is its own.
+ * Escapes untrusted text for places that allow no markup: window titles, tooltips and diagrams.
+ * Hidden characters are shown as escapes, and the result is bidi-isolated.
  */
 export function plain(value: string, max = NAME): string {
   const { pieces, cut } = piecesOf(value, max, "");
@@ -83,11 +85,14 @@ function drawn(pieces: Piece[]): ComponentChildren[] {
 
 interface Props {
   value: string;
-  /** Characters that are shown, for what is no name; the tool tip has more. */
+  /** The number of characters to show, for values other than names. The tooltip shows more. */
   max?: number;
 }
 
-/** A name, key or value that a client chose. Nothing of it is markup, hides, or reaches beyond its place. */
+/**
+ * Renders an untrusted name, key or value. It cannot inject markup, hide characters or affect the
+ * surrounding text.
+ */
 export function Text({ value, max = NAME }: Props) {
   if (value === "") {
     return <span class="faint">empty</span>;
@@ -101,7 +106,7 @@ export function Text({ value, max = NAME }: Props) {
   );
 }
 
-/** A body: as `Text`, with its lines. */
+/** Renders a payload like `Text`, but keeps line breaks and tabs. */
 export function Payload({ value, max }: Props & { max: number }) {
   const { pieces, cut } = piecesOf(value, max, "\n\t");
   return (
@@ -112,7 +117,7 @@ export function Payload({ value, max }: Props & { max: number }) {
   );
 }
 
-/** A value of a table of arguments, headers or properties. */
+/** Renders the value of an argument, header or property. */
 export function Value({ value }: { value: unknown }) {
   if (value === null) {
     return <span class="faint">void</span>;
@@ -120,7 +125,7 @@ export function Value({ value }: { value: unknown }) {
   return typeof value === "string" ? <Text value={value} max={400} /> : <Text value={JSON.stringify(value)} max={1_000} />;
 }
 
-/** Names and values, one below the other. */
+/** A table of names and values. */
 export function FieldTable({ fields }: { fields: Record<string, unknown> }) {
   return (
     <table class="fields">

@@ -14,7 +14,7 @@ function isDark(theme: Theme): boolean {
   return theme === "system" ? prefersDark.matches : theme === "dark";
 }
 
-/** The style sheet knows two sets of colours; which one is on the root element. */
+/** Selects one of the style sheet's two colour schemes with an attribute on the root element. */
 function apply(theme: Theme) {
   document.documentElement.dataset.theme = isDark(theme) ? "dark" : "light";
   dispatchEvent(new Event("themechange"));

@@ -1,6 +1,6 @@
 import { call, items } from "./api";
 
-/** What Kafka's clients write and read. */
+/** A Kafka topic. */
 export interface Topic {
   name: string;
   partitions: number;
@@ -11,14 +11,14 @@ export interface Topic {
 export interface OneTopic {
   name: string;
   id: string;
-  /** Of one whose node is away nothing else is known. */
+  /** If a partition's node is down, only its number is known. */
   partitions: { partition: number; start: number | null; end: number | null; bytes: number | null }[];
-  /** Settings that were given; `settings` has all that hold. */
+  /** The explicitly configured settings. `settings` has all effective ones. */
   changed: Record<string, string>;
   settings: Record<string, string>;
 }
 
-/** A record of a topic; `key` and `payload` may be absent, and an absent payload deletes the key. */
+/** A record of a topic. `key` and `payload` may be null; a null payload is a tombstone. */
 export interface LogRecord {
   offset: number;
   timeMs: number;
@@ -39,7 +39,7 @@ export interface Group {
 export interface OneGroup {
   name: string;
   members: { id: string; client: string; host: string }[];
-  /** `offset` is the next one that it reads, `lag` how many records wait for it. */
+  /** `offset` is the next offset that the group reads, and `lag` the number of unread records. */
   positions: { topic: string; partition: number; offset: number; end: number; lag: number }[];
 }
 
@@ -52,11 +52,14 @@ const path = encodeURIComponent;
 export const topicApi = {
   list: () => items<Topic>("messaging/topics"),
   one: (topic: string) => call<OneTopic>("GET", "messaging/topics/" + path(topic)),
-  /** Makes it, or changes what is named. */
+  /** Creates the topic, or updates the given fields. */
   put: (topic: string, body: { partitions?: number; settings?: Record<string, string> }) =>
     call<unknown>("PUT", "messaging/topics/" + path(topic), body),
   remove: (topic: string) => call<unknown>("DELETE", "messaging/topics/" + path(topic)),
-  /** @param from earliest, latest, an offset or a time; @param key empty: any */
+  /**
+   * @param from earliest, latest, an offset or a time
+   * @param key the key to match, or empty for any
+   */
   records: (topic: string, partition: number, from: string, key: string, count: number, bodyBytes: number) =>
     call<{ items: LogRecord[]; next: number }>(
       "GET",

@@ -18,7 +18,7 @@ import { type OneTopic, type Topic, topicApi } from "./topic-api";
 const EVERY_MS = 2_000;
 const TABS = { topics: "Topics", groups: "Consumer groups" };
 
-/** What Kafka's clients write and read. */
+/** Shows Kafka topics and consumer groups. */
 export function Topics({ names }: { names: string[] }) {
   const [tab = "", second = ""] = names;
   if (second !== "") {
@@ -30,7 +30,7 @@ export function Topics({ names }: { names: string[] }) {
       <div class="title">
         <h1>Topics</h1>
       </div>
-      <nav class="tabs" aria-label="Topics and who reads them">
+      <nav class="tabs" aria-label="Topics and consumer groups">
         {Object.entries(TABS).map(([name, title]) => (
           <a key={name} href={linkBack("topics", name)} aria-current={name === shown ? "page" : undefined}>
             {title}
@@ -60,7 +60,7 @@ function List() {
   if (topics === null) {
     return null;
   }
-  // Those that brokers keep for themselves are there for who looks for them.
+  // Internal topics are listed only if the search starts with an underscore.
   const own = topics.filter((each) => !each.name.startsWith("__") || list.part.name.trim().startsWith("_"));
   const page = partOf(own, list.part, (each) => [each.name], ORDERS);
   return (
@@ -78,7 +78,7 @@ function List() {
       {page.total === 0 ? (
         <FirstTopic />
       ) : page.found === 0 ? (
-        <p class="panel notice list">No topic has this text in its name.</p>
+        <p class="panel notice list">No topic name matches the search.</p>
       ) : (
         <div class="list">
           <div class="panel scroll">
@@ -119,13 +119,13 @@ function FirstTopic() {
   const port = address === undefined ? "9092" : new URL(address.replace(/^\w+:/, "http:")).port || "9092";
   return (
     <div class="panel notice list">
-      <p>There is no topic. Applications with a Kafka client make their own: give them this address.</p>
+      <p>No topics. Applications create their own topics: point a Kafka client at this address.</p>
       <pre tabIndex={0}>{`bootstrap.servers=${location.hostname}:${port}`}</pre>
     </div>
   );
 }
 
-/** One `name=value` a line, all of it text. */
+/** Parses one `name=value` per line. All values are strings. */
 function settingsOf(lines: string): Record<string, string> {
   return Object.fromEntries(
     lines
@@ -154,7 +154,7 @@ function NewTopic({ close }: { close: () => void }) {
     >
       <Field label="Name" name="name" required />
       <Field label="Partitions" name="partitions" type="number" value={1} min={1} required />
-      <Field label="Settings" name="settings" rows={3} placeholder={EXAMPLE} note="name=value, one a line" />
+      <Field label="Settings" name="settings" rows={3} placeholder={EXAMPLE} note="name=value, one per line" />
     </Dialog>
   );
 }
@@ -181,7 +181,7 @@ function OneTopicPage({ name }: { name: string }) {
         {topic !== null && !gone && live.mayChange && (
           <div class="buttons">
             <button type="button" onClick={() => setAsked("change")}>
-              Change…
+              Edit…
             </button>
             <button type="button" class="danger" onClick={() => setAsked("delete")}>
               Delete…
@@ -190,14 +190,14 @@ function OneTopicPage({ name }: { name: string }) {
         )}
       </div>
       {gone ? (
-        <p class="panel notice">This topic is not there (any more).</p>
+        <p class="panel notice">This topic does not exist.</p>
       ) : problem !== "" ? (
         <p class="panel notice">{problem}</p>
       ) : (
         topic !== null && (
           <>
             <div class="plots">
-              <Plot title="Written" hint="Records that producers wrote" history={written} value={(s) => s.perS} format={perSecond} atLeast={1} />
+              <Plot title="Produced" hint="Records written by producers" history={written} value={(s) => s.perS} format={perSecond} atLeast={1} />
             </div>
             <Partitions topic={topic} />
             {live.mayChange && <Records topic={topic} />}
@@ -209,7 +209,7 @@ function OneTopicPage({ name }: { name: string }) {
       )}
       {asked === "delete" && (
         <Dialog
-          title={"Delete the topic " + plain(name)}
+          title={"Delete topic " + plain(name)}
           action="Delete"
           danger
           close={close}
@@ -218,7 +218,7 @@ function OneTopicPage({ name }: { name: string }) {
             location.hash = link("topics");
           }}
         >
-          <p>All its records go, and the places up to which groups have read them.</p>
+          <p>All its records, and the offsets that consumer groups have committed for it, will be deleted.</p>
         </Dialog>
       )}
     </div>
@@ -233,8 +233,8 @@ function Partitions({ topic }: { topic: OneTopic }) {
         <thead>
           <tr>
             <th scope="col" class="number">Partition</th>
-            <th scope="col" class="number">First offset</th>
-            <th scope="col" class="number">Next offset</th>
+            <th scope="col" class="number">Start offset</th>
+            <th scope="col" class="number">End offset</th>
             <th scope="col" class="number">Size</th>
           </tr>
         </thead>
@@ -258,8 +258,8 @@ function Change({ topic, close }: { topic: OneTopic; close: () => void }) {
   const lines = Object.entries(before).map(([name, value]) => `${name}=${value}`);
   return (
     <Dialog
-      title={"Change the topic " + plain(topic.name)}
-      action="Change"
+      title={"Edit topic " + plain(topic.name)}
+      action="Save"
       close={close}
       run={async (fields) => {
         await topicApi.put(topic.name, {
@@ -275,9 +275,9 @@ function Change({ topic, close }: { topic: OneTopic; close: () => void }) {
         value={topic.partitions.length}
         min={topic.partitions.length}
         required
-        note="Never fewer. With more, keys go to other partitions than before."
+        note="Can only be increased. Adding partitions changes which partition a key maps to."
       />
-      <Field label="Settings" name="settings" rows={4} value={lines.join("\n")} placeholder={EXAMPLE} note="name=value, one a line; what is not named stays" />
+      <Field label="Settings" name="settings" rows={4} value={lines.join("\n")} placeholder={EXAMPLE} note="name=value, one per line; omitted settings are unchanged" />
     </Dialog>
   );
 }

@@ -1,6 +1,6 @@
 import { call } from "./api";
 
-/** A transaction across services, in a list. */
+/** A distributed transaction, as listed. */
 export interface Transaction {
   gid: string;
   mode: "saga" | "tcc" | "xa" | "at" | "message" | "workflow";
@@ -8,23 +8,23 @@ export interface Transaction {
   branches: number;
   createdMs: number;
   changedMs: number;
-  /** A call has no result yet and is made again. */
+  /** Stalled: a call has had no result and will be retried. */
   heldUp: boolean;
-  /** It is not made again by itself. */
+  /** Automatic retries have stopped. */
   parked: boolean;
-  /** It was ended by force, without calls to its remaining branches. */
+  /** The transaction was force-stopped without calls to its remaining branches. */
   stopped: boolean;
   /** An operator skipped one of its calls. */
   skipped: boolean;
-  /** What is wrong, or why it was undone; empty: nothing. */
+  /** The current error or the reason for the rollback, or empty. */
   problem: string;
 }
 
-/** One thing that a branch is asked to do. */
+/** A call to a branch. */
 export interface Call {
   branch: string;
   op: string;
-  /** Empty: there is nothing to do. */
+  /** Empty if there is nothing to call. */
   target: string;
   state: "waiting" | "called" | "paused" | "parked" | "succeeded" | "failed" | "skipped";
   tries: number;
@@ -43,13 +43,13 @@ export interface WholeTransaction extends Transaction {
   acts: { atMs: number; user: string; what: string; reason: string }[];
 }
 
-/** Which transactions are looked for. */
+/** The state filter of the transaction list. */
 export type State = "" | "open" | "held_up" | "parked";
 
 const path = (gid: string, what = "") => "transactions/" + encodeURIComponent(gid) + what;
 
 export const transactionApi = {
-  /** The newest first, a hundred at most. */
+  /** Lists up to 100 transactions, newest first. */
   list: (state: State, search: string) => {
     const query = new URLSearchParams({ state, search });
     return call<{ items: Transaction[]; next?: string }>("GET", "transactions?" + query);

@@ -9,32 +9,34 @@ import { Text } from "./text";
 import { transactionApi, type Call, type State, type Transaction, type WholeTransaction } from "./transaction-api";
 
 const EVERY_MS = 2_000;
-const CHOICES: Record<State, string> = { "": "All", open: "Open", held_up: "Held up", parked: "Waiting for you" };
+const CHOICES: Record<State, string> = { "": "All", open: "Open", held_up: "Stalled", parked: "Parked" };
 
 const MODES = { saga: "saga", tcc: "TCC", xa: "XA", at: "AT", message: "message", workflow: "workflow" };
 
-/** What becomes of it, and whether somebody should look. */
+/**
+ * Returns a transaction's status label, and the CSS classes that show whether it needs attention.
+ */
 function standing(each: Transaction): [words: string, look: string] {
   if (each.parked) {
-    return ["waits for you", "status bad"];
+    return ["parked, needs an operator", "status bad"];
   }
   if (each.stopped) {
-    return ["stopped, not undone", "status bad"];
+    return ["stopped, not rolled back", "status bad"];
   }
   if (each.skipped && (each.status === "succeeded" || each.status === "failed")) {
-    return [each.status === "failed" ? "undone, calls skipped" : "done, calls skipped", "status warn"];
+    return [each.status === "failed" ? "rolled back, calls skipped" : "succeeded, calls skipped", "status warn"];
   }
   const words = {
-    prepared: "not decided",
-    submitted: "under way",
-    aborting: "being undone",
-    succeeded: "done",
-    failed: "undone",
+    prepared: "undecided",
+    submitted: "in progress",
+    aborting: "rolling back",
+    succeeded: "succeeded",
+    failed: "rolled back",
   }[each.status];
-  return each.heldUp ? [words + ", held up", "status warn"] : [words, each.status === "succeeded" ? "status ok" : "status off"];
+  return each.heldUp ? [words + ", stalled", "status warn"] : [words, each.status === "succeeded" ? "status ok" : "status off"];
 }
 
-/** Transactions across services, the newest first. */
+/** Lists distributed transactions, newest first, or shows one. */
 export function Transactions({ gid }: { gid: string }) {
   return gid === "" ? <List /> : <One key={gid} gid={gid} />;
 }
@@ -49,24 +51,24 @@ function List() {
     <>
       <div class="title">
         <h1>Transactions</h1>
-        <div class="choices" role="group" aria-label="Which">
+        <div class="choices" role="group" aria-label="Filter by state">
           {Object.entries(CHOICES).map(([each, title]) => (
             <button key={each} type="button" aria-pressed={each === state} onClick={() => showAs({ state: each }, true)}>
               {title}
             </button>
           ))}
         </div>
-        <Search label="Find an id, address or note" value={search} onInput={(find) => showAs({ find }, false)} />
+        <Search label="Find an ID, address or note" value={search} onInput={(find) => showAs({ find }, false)} />
       </div>
       {problem !== "" && <p class="panel notice">{problem}</p>}
       {value !== null &&
         (value.items.length === 0 ? (
           <p class="panel notice">
             {state === "" && search === ""
-              ? "No service has begun a transaction yet."
+              ? "No transactions yet."
               : search === ""
-                ? "There is none."
-                : "None has this text in its id, its addresses or its note."}
+                ? "No transactions are in this state."
+                : "No transaction ID, address or note matches the search."}
           </p>
         ) : (
           <Rows items={value.items} more={value.next !== undefined} />
@@ -84,9 +86,9 @@ function Rows({ items, more }: { items: Transaction[]; more: boolean }) {
             <tr>
               <th scope="col">Transaction</th>
               <th scope="col">State</th>
-              <th scope="col">Begun</th>
+              <th scope="col">Started</th>
               <th scope="col" class="number">Branches</th>
-              <th scope="col">What is wrong</th>
+              <th scope="col">Error</th>
             </tr>
           </thead>
           <tbody>
@@ -103,7 +105,7 @@ function Rows({ items, more }: { items: Transaction[]; more: boolean }) {
                   <td>
                     <span class={look}>{words}</span>
                   </td>
-                  <td data-label="begun">{moment(each.createdMs)}</td>
+                  <td data-label="started">{moment(each.createdMs)}</td>
                   <td class="number" data-label="branches">
                     {count(each.branches)}
                   </td>
@@ -116,7 +118,7 @@ function Rows({ items, more }: { items: Transaction[]; more: boolean }) {
           </tbody>
         </table>
       </div>
-      {more && <p class="faint">The newest {count(items.length)} are shown. Search finds older ones.</p>}
+      {more && <p class="faint">Showing the newest {count(items.length)}. Search to find older transactions.</p>}
     </>
   );
 }
@@ -134,7 +136,7 @@ function One({ gid }: { gid: string }) {
           <Text value={gid} />
         </h1>
       </div>
-      {gone && <p class="panel notice">There is no such transaction, or it ended so long ago that it was forgotten.</p>}
+      {gone && <p class="panel notice">This transaction does not exist, or it finished and is no longer retained.</p>}
       {problem !== "" && <p class="panel notice">{problem}</p>}
       {value !== null && !gone && (
         <>
@@ -159,11 +161,11 @@ function Summary({ of }: { of: WholeTransaction }) {
         </dd>
       </div>
       <div>
-        <dt>Kind</dt>
+        <dt>Mode</dt>
         <dd>{MODES[of.mode]}</dd>
       </div>
       <div>
-        <dt>Begun</dt>
+        <dt>Started</dt>
         <dd>
           {moment(of.createdMs)}
           {of.user !== "" && (
@@ -176,7 +178,7 @@ function Summary({ of }: { of: WholeTransaction }) {
       </div>
       {of.reason !== "" && (
         <div>
-          <dt>{of.stopped ? "Stopped because" : of.status === "succeeded" ? "Result" : "Undone because"}</dt>
+          <dt>{of.stopped ? "Stop reason" : of.status === "succeeded" ? "Result" : "Rollback reason"}</dt>
           <dd>
             <Text value={of.reason} />
           </dd>
@@ -206,12 +208,12 @@ function Mending({ of, changed }: { of: WholeTransaction; changed: () => void })
       <div class="buttons mending">
         {of.heldUp && (
           <button type="button" class="primary" onClick={() => void retry()}>
-            Try again now
+            Retry now
           </button>
         )}
         {of.status !== "aborting" && of.mode !== "message" && of.mode !== "workflow" && (
           <button type="button" class="danger" onClick={() => setAsked(true)}>
-            Undo it…
+            Roll back…
           </button>
         )}
       </div>
@@ -222,8 +224,8 @@ function Mending({ of, changed }: { of: WholeTransaction; changed: () => void })
       )}
       {asked && (
         <Dialog
-          title="Undo the transaction"
-          action="Undo"
+          title="Roll back transaction"
+          action="Roll back"
           danger
           close={() => setAsked(false)}
           run={async (fields) => {
@@ -231,7 +233,7 @@ function Mending({ of, changed }: { of: WholeTransaction; changed: () => void })
             changed();
           }}
         >
-          <p>What its services have done is undone by them. Your name and the reason stay with the transaction.</p>
+          <p>Each service is called to undo its work. Your user name and the reason are recorded with the transaction.</p>
           <Field label="Reason" name="reason" required />
         </Dialog>
       )}
@@ -243,13 +245,13 @@ const STATES = {
   waiting: "not called yet",
   called: "called",
   paused: "no result",
-  parked: "given up",
-  succeeded: "done",
-  failed: "refused",
+  parked: "parked",
+  succeeded: "succeeded",
+  failed: "failed",
   skipped: "skipped",
 };
 
-/** What was asked of each service, in order. */
+/** Lists the calls to the transaction's branches, in order. */
 function Calls({ of, changed }: { of: WholeTransaction; changed: () => void }) {
   const [skipped, setSkipped] = useState<Call | null>(null);
   const calls = of.calls.filter((each) => each.target !== "" && (each.state !== "waiting" || wanted(of, each)));
@@ -262,10 +264,10 @@ function Calls({ of, changed }: { of: WholeTransaction; changed: () => void }) {
           <thead>
             <tr>
               <th scope="col">Branch</th>
-              <th scope="col">Asked for</th>
+              <th scope="col">Operation</th>
               <th scope="col">State</th>
-              <th scope="col" class="number">Tries</th>
-              <th scope="col">What is wrong</th>
+              <th scope="col" class="number">Attempts</th>
+              <th scope="col">Error</th>
             </tr>
           </thead>
           <tbody>
@@ -277,7 +279,7 @@ function Calls({ of, changed }: { of: WholeTransaction; changed: () => void }) {
                 <td>{each.op}</td>
                 <td>
                   <span class={look(each)}>{STATES[each.state]}</span>{" "}
-                  {each.nextMs !== undefined && <span class="faint">again in {ago(Math.max(0, each.nextMs - now))}</span>}
+                  {each.nextMs !== undefined && <span class="faint">retry in {ago(Math.max(0, each.nextMs - now))}</span>}
                   {each.endedMs !== undefined && <span class="faint">{moment(each.endedMs)}</span>}
                   {(each.state === "paused" || each.state === "parked") && (
                     <button type="button" class="inline" onClick={() => setSkipped(each)}>
@@ -285,7 +287,7 @@ function Calls({ of, changed }: { of: WholeTransaction; changed: () => void }) {
                     </button>
                   )}
                 </td>
-                <td class="number" data-label="tries">
+                <td class="number" data-label="attempts">
                   {count(each.tries)}
                 </td>
                 <td class="name">
@@ -308,7 +310,8 @@ function Calls({ of, changed }: { of: WholeTransaction; changed: () => void }) {
           }}
         >
           <p>
-            The transaction goes on as if <Text value={skipped.target} /> had done it. Do so only if it was done by hand, or need not be done.
+            The transaction continues as if the call to <Text value={skipped.target} /> had succeeded. Skip it only if
+            the work was done manually or is not needed.
           </p>
           <Field label="Reason" name="reason" required />
         </Dialog>
@@ -317,7 +320,10 @@ function Calls({ of, changed }: { of: WholeTransaction; changed: () => void }) {
   );
 }
 
-/** What undoes a branch is shown only while that is what happens. */
+/**
+ * Whether a call that has not been made yet is relevant: rollback calls during a rollback, and
+ * other calls otherwise.
+ */
 function wanted(of: WholeTransaction, each: Call): boolean {
   const undoes = ["compensate", "cancel", "rollback"].includes(each.op);
   return undoes === (of.status === "aborting" || of.status === "failed");
@@ -340,7 +346,7 @@ function look(each: Call): string {
 function Acts({ of }: { of: WholeTransaction }) {
   return of.acts.length === 0 ? null : (
     <section>
-      <h2>What people did</h2>
+      <h2>Operator actions</h2>
       <div class="panel scroll">
         <table class="stacks">
           <tbody>
@@ -348,7 +354,7 @@ function Acts({ of }: { of: WholeTransaction }) {
               <tr key={at}>
                 <th scope="row">{moment(act.atMs)}</th>
                 <td class="name">
-                  <Text value={act.user || "somebody"} />
+                  <Text value={act.user || "anonymous"} />
                 </td>
                 <td>{act.what}</td>
                 <td class="name">

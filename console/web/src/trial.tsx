@@ -6,20 +6,23 @@ import { Text } from "./text";
 
 const METHODS = ["GET", "POST", "PUT", "PATCH", "DELETE", "HEAD", "OPTIONS"];
 
-/** `Name: value`, one a line. */
+/** Parses one `Name: value` per line. */
 function headersOf(text: string): Record<string, string> {
   const headers: Record<string, string> = {};
   for (const line of text.split("\n").filter((each) => each.trim() !== "")) {
     const colon = line.indexOf(":");
     if (colon <= 0) {
-      throw new Refusal(400, `'${line}' is no header: write Name: value, one a line.`);
+      throw new Refusal(400, `Invalid header '${line}': expected Name: value, one per line.`);
     }
     headers[line.slice(0, colon).trim()] = line.slice(colon + 1).trim();
   }
   return headers;
 }
 
-/** A request that somebody thinks of: which route takes it, why no other one does, and what each filter changes. Nothing is sent. */
+/**
+ * Explains a test request without sending it: which route matches, why the others do not, and what
+ * each filter changes.
+ */
 export function Trial() {
   const [explained, setExplained] = useState<Explained | null>(null);
   const [problem, setProblem] = useState("");
@@ -39,13 +42,13 @@ export function Trial() {
       setProblem("");
     } catch (failure) {
       setExplained(null);
-      setProblem(failure instanceof Refusal ? failure.message : "The node did not answer.");
+      setProblem(failure instanceof Refusal ? failure.message : "The node is not responding.");
     }
   };
   return (
     <section class="trial">
       <h2>
-        Try a request <small>nothing is sent</small>
+        Test a request <small>no request is sent</small>
       </h2>
       <form class="panel plain-form" onSubmit={ask}>
         <label>
@@ -57,18 +60,18 @@ export function Trial() {
           </select>
         </label>
         <label class="wide-field">
-          <span>Address</span>
+          <span>URL</span>
           <input name="url" required placeholder="http://shop.example/orders/42" autocomplete="off" spellcheck={false} />
         </label>
         <label>
-          <span>From</span>
+          <span>Client address</span>
           <input name="client" placeholder="127.0.0.1" autocomplete="off" spellcheck={false} />
         </label>
         <label class="wide-field">
           <span>Headers</span>
           <textarea name="headers" rows={2} placeholder="X-User: ann" spellcheck={false} />
         </label>
-        <button type="submit">Try</button>
+        <button type="submit">Test</button>
       </form>
       <div aria-live="polite">
         {problem !== "" && <p class="panel notice">{problem}</p>}
@@ -84,22 +87,22 @@ function Outcome({ explained }: { explained: Explained }) {
     <div class="panel outcome">
       <p>
         {route === "" ? (
-          <strong>No route fits: the client gets 404.</strong>
+          <strong>No route matches: the client receives 404.</strong>
         ) : (
           <>
             <strong>
               <Text value={route} />
             </strong>{" "}
-            {answer > 0 ? `answers with ${answer} by itself` : "sends it to "}
+            {answer > 0 ? `responds directly with ${answer}` : "forwards the request to "}
             {answer === 0 && <Text value={target} />}
-            {answer === 0 && (longestMs > 0 ? ` and waits ${count(longestMs)} ms at most: ` : " and may wait for ever: ") + longest.join(", ")}
+            {answer === 0 && (longestMs > 0 ? ` and waits at most ${count(longestMs)} ms: ` : " and may wait indefinitely: ") + longest.join(", ")}
           </>
         )}
       </p>
       {predicates.length > 0 && <Checks title="Predicates" checks={predicates.map((predicate) => ({ predicate, holds: true }))} />}
       {Object.keys(variables).length > 0 && (
         <>
-          <h3>Captured</h3>
+          <h3>Captured variables</h3>
           <ul class="checks">
             {Object.entries(variables).map(([name, value]) => (
               <li key={name}>
@@ -114,12 +117,12 @@ function Outcome({ explained }: { explained: Explained }) {
         <div key={index} class="step">
           <Text value={step.filter} />
           <Changes lines={step.changes} of="request" />
-          <Changes lines={step.onAnswer} of="answer" />
-          {step.changes.length + step.onAnswer.length === 0 && <small> changes nothing here</small>}
+          <Changes lines={step.onAnswer} of="response" />
+          {step.changes.length + step.onAnswer.length === 0 && <small> no changes for this request</small>}
         </div>
       ))}
       {passedOver.map((each) => (
-        <Checks key={each.route} title={`Passed over: ${each.route}`} checks={each.predicates} />
+        <Checks key={each.route} title={`Skipped route: ${each.route}`} checks={each.predicates} />
       ))}
     </div>
   );
@@ -134,7 +137,7 @@ function Checks({ title, checks }: { title: string; checks: { predicate: string;
       <ul class="checks">
         {checks.map(({ predicate, holds }) => (
           <li key={predicate}>
-            <span class={holds ? "status ok" : "status bad"}>{holds ? "fits" : "does not fit"}</span> <Text value={predicate} />
+            <span class={holds ? "status ok" : "status bad"}>{holds ? "matches" : "does not match"}</span> <Text value={predicate} />
           </li>
         ))}
       </ul>
@@ -144,7 +147,7 @@ function Checks({ title, checks }: { title: string; checks: { predicate: string;
 
 function Changes({ lines, of }: { lines: string[]; of: string }) {
   return lines.length === 0 ? null : (
-    <ul class="checks" aria-label={"Changes of the " + of}>
+    <ul class="checks" aria-label={"Changes to the " + of}>
       {lines.map((line) => (
         <li key={line}>
           <small>{of}</small> <Text value={line} max={400} />

@@ -14,14 +14,14 @@ const EVERY_MS = 3_000;
 const ALL = ".*";
 
 const ROLES = {
-  ADMIN: "admin: everything",
-  OPERATOR: "operator: everything but users",
-  VIEWER: "viewer: sees everything but users",
+  ADMIN: "admin: full access",
+  OPERATOR: "operator: full access except users",
+  VIEWER: "viewer: read access except users",
   SERVICE: "service: registers applications",
   CLIENT: "client: queues only",
 };
 
-/** What is told once, as the node keeps no copy. */
+/** A secret that is shown only once, because the node does not store it. */
 interface Secret {
   what: string;
   secret: string;
@@ -30,7 +30,7 @@ interface Secret {
 function Once({ told }: { told: Secret | null }) {
   return told === null ? null : (
     <div class="panel notice told" role="status">
-      <p>{told.what} It is shown this once: keep it now.</p>
+      <p>{told.what} Copy it now: it will not be shown again.</p>
       <pre tabIndex={0}>{told.secret}</pre>
     </div>
   );
@@ -54,16 +54,16 @@ export function Users() {
     });
     setChanges((n) => n + 1);
     if (made.first) {
-      // From now on the node asks everybody, this page too.
+      // The node now requires authentication, also from this console.
       await live.signIn(name, password);
     }
-    setTold(`The user ${plain(name)} is there.`);
-    setSecret(made.password === undefined ? null : { what: `The password of ${plain(name)}.`, secret: made.password });
+    setTold(`The user ${plain(name)} was created.`);
+    setSecret(made.password === undefined ? null : { what: `Password for ${plain(name)}.`, secret: made.password });
   };
   return (
     <>
       <div class="title">
-        <p>Who may do what on this node.</p>
+        <p>Users, with their roles and permissions.</p>
         <button type="button" onClick={() => setAdding(true)}>
           New user…
         </button>
@@ -72,8 +72,8 @@ export function Users() {
       <Once told={secret} />
       {users === null ? null : isFirst ? (
         <p class="panel notice">
-          There are no users: everybody on this machine gets in. The first one is an admin, and from then on the node asks everybody who they are,
-          applications too.
+          No users exist, so any client on this machine has access. The first user is an admin. Once it exists, all
+          clients must authenticate, including applications.
         </p>
       ) : (
         <div class="panel scroll">
@@ -125,10 +125,10 @@ export function Users() {
             name="password"
             type="password"
             required={isFirst}
-            {...(isFirst ? {} : { placeholder: "made up by the node", note: "Empty: the node makes one up and shows it once." })}
+            {...(isFirst ? {} : { placeholder: "generated", note: "Leave empty to generate a password, which is shown once." })}
           />
-          {!isFirst && <Field label="Only in the namespaces" name="namespaces" placeholder="all" note="Of the registry, separated by commas." />}
-          {isFirst && <p class="faint">The first user is an admin. You are signed in as this user then.</p>}
+          {!isFirst && <Field label="Restrict to namespaces" name="namespaces" placeholder="all" note="Comma-separated registry namespaces." />}
+          {isFirst && <p class="faint">The first user is an admin. You will be signed in as this user.</p>}
         </Dialog>
       )}
     </>
@@ -144,7 +144,7 @@ function words(text: string): string[] {
 
 type Asked = "" | "change" | "password" | "delete" | "token" | Permission | { token: string } | { revoke: Permission };
 
-/** One user: role, permissions, tokens. */
+/** Shows a user's role, permissions and tokens. */
 export function User({ name }: { name: string }) {
   const [changes, setChanges] = useState(0);
   const { value: users } = useFollowed("users", api.users, changes, EVERY_MS);
@@ -164,7 +164,7 @@ export function User({ name }: { name: string }) {
     return null;
   }
   if (user === undefined) {
-    return <p class="panel notice">This user is not there (any more).</p>;
+    return <p class="panel notice">This user does not exist.</p>;
   }
   const own = permissions?.filter((each) => each.user === name) ?? [];
   const without = vhosts?.filter((vhost) => own.every((each) => each.vhost !== vhost.name)).map((each) => each.name) ?? [];
@@ -185,14 +185,14 @@ export function User({ name }: { name: string }) {
               in <Text value={user.namespaces.join(", ")} />
             </>
           )}
-          , since {moment(user.createdMs)}
+          , created {moment(user.createdMs)}
         </p>
         <div class="buttons">
           <button type="button" onClick={() => setAsked("change")}>
             Change role…
           </button>
           <button type="button" onClick={() => setAsked("password")}>
-            New password…
+            Set password…
           </button>
           <button type="button" class="danger" onClick={() => setAsked("delete")}>
             Delete…
@@ -215,16 +215,16 @@ export function User({ name }: { name: string }) {
           </button>
         </div>
         {own.length === 0 ? (
-          <p class="panel notice">None: this user cannot connect with an AMQP client.</p>
+          <p class="panel notice">No permissions: this user cannot connect with an AMQP client.</p>
         ) : (
           <div class="panel scroll">
             <table class="stacks">
               <thead>
                 <tr>
                   <th scope="col">Virtual host</th>
-                  <th scope="col">May declare</th>
-                  <th scope="col">May publish to</th>
-                  <th scope="col">May consume from</th>
+                  <th scope="col">Configure</th>
+                  <th scope="col">Write</th>
+                  <th scope="col">Read</th>
                   <th scope="col">{""}</th>
                 </tr>
               </thead>
@@ -234,21 +234,21 @@ export function User({ name }: { name: string }) {
                     <th scope="row" class="name">
                       <Text value={each.vhost} />
                     </th>
-                    <Names label="declares" pattern={each.configure} />
-                    <Names label="publishes" pattern={each.write} />
-                    <Names label="consumes" pattern={each.read} />
+                    <Names label="configure" pattern={each.configure} />
+                    <Names label="write" pattern={each.write} />
+                    <Names label="read" pattern={each.read} />
                     <td>
                       <div class="buttons">
-                        <button type="button" aria-label={`Change permissions in ${plain(each.vhost)}`} onClick={() => setAsked(each)}>
-                          Change…
+                        <button type="button" aria-label={`Edit permissions in ${plain(each.vhost)}`} onClick={() => setAsked(each)}>
+                          Edit…
                         </button>
                         <button
                           type="button"
                           class="danger"
-                          aria-label={`Take permissions in ${plain(each.vhost)}`}
+                          aria-label={`Revoke permissions in ${plain(each.vhost)}`}
                           onClick={() => setAsked({ revoke: each })}
                         >
-                          Take away…
+                          Revoke…
                         </button>
                       </div>
                     </td>
@@ -262,14 +262,14 @@ export function User({ name }: { name: string }) {
       <section aria-label="Tokens">
         <div class="title">
           <h2>
-            Tokens<small>as good as the password, each removed alone</small>
+            Tokens<small>equivalent to the password, and revocable individually</small>
           </h2>
           <button type="button" onClick={() => setAsked("token")}>
             New token…
           </button>
         </div>
         {user.tokens.length === 0 ? (
-          <p class="panel notice">None.</p>
+          <p class="panel notice">No tokens.</p>
         ) : (
           <div class="panel">
             <table>
@@ -280,8 +280,8 @@ export function User({ name }: { name: string }) {
                       <Text value={each} />
                     </th>
                     <td class="number">
-                      <button type="button" class="danger" aria-label={`Remove token ${plain(each)}`} onClick={() => setAsked({ token: each })}>
-                        Remove…
+                      <button type="button" class="danger" aria-label={`Revoke token ${plain(each)}`} onClick={() => setAsked({ token: each })}>
+                        Revoke…
                       </button>
                     </td>
                   </tr>
@@ -299,7 +299,7 @@ export function User({ name }: { name: string }) {
 function Names({ label, pattern }: { label: string; pattern: string }) {
   return (
     <td class="name" data-label={label}>
-      {pattern === ALL ? "everything" : pattern === "" || pattern === "^$" ? <span class="faint">nothing</span> : <Text value={pattern} />}
+      {pattern === ALL ? "all" : pattern === "" || pattern === "^$" ? <span class="faint">none</span> : <Text value={pattern} />}
     </td>
   );
 }
@@ -322,23 +322,23 @@ function Asking({ user, asked, without, tell, close }: AskingProps) {
   if (asked === "change") {
     return (
       <Dialog
-        title="Change the role"
+        title="Change role"
         action="Change"
         close={close}
         run={async (fields) => {
           const role = textOf(fields, "role");
           await api.changeUser(name, { role, ...(role === "ADMIN" ? {} : { namespaces: words(textOf(fields, "namespaces")) }) });
-          tell("The role is changed.");
+          tell("Role changed.");
         }}
       >
-        <p>{shown} is signed out in browsers when that changes something.</p>
+        <p>A change signs {shown} out of all console sessions.</p>
         <Choice label="Role" name="role" value={user.role} choices={ROLES} />
         <Field
-          label="Only in the namespaces"
+          label="Restrict to namespaces"
           name="namespaces"
           value={user.namespaces.join(", ")}
           placeholder="all"
-          note="Of the registry, separated by commas. An admin is in all."
+          note="Comma-separated registry namespaces. Admins have access to all."
         />
       </Dialog>
     );
@@ -346,15 +346,15 @@ function Asking({ user, asked, without, tell, close }: AskingProps) {
   if (asked === "password") {
     return (
       <Dialog
-        title="New password"
+        title="Set password"
         action="Set"
         close={close}
         run={async (fields) => {
           await api.changeUser(name, { password: textOf(fields, "password") });
-          tell("The password is changed.");
+          tell("Password changed.");
         }}
       >
-        <p>The old password of {shown} is good no longer: applications that use it are refused when they connect again. Tokens stay.</p>
+        <p>The old password of {shown} stops working: applications that use it are rejected when they reconnect. Tokens remain valid.</p>
         <Field label="Password" name="password" type="password" required />
       </Dialog>
     );
@@ -362,7 +362,7 @@ function Asking({ user, asked, without, tell, close }: AskingProps) {
   if (asked === "delete") {
     return (
       <Dialog
-        title="Delete the user"
+        title="Delete user"
         action="Delete"
         danger
         close={close}
@@ -372,8 +372,8 @@ function Asking({ user, asked, without, tell, close }: AskingProps) {
         }}
       >
         <p>
-          {shown} will be gone with {user.tokens.length === 1 ? "a token" : `${user.tokens.length} tokens`} and all permissions. Applications that
-          sign in so are refused.
+          {shown} will be deleted with {user.tokens.length === 1 ? "1 token" : `${user.tokens.length} tokens`} and all
+          permissions. Applications that authenticate as this user are rejected.
         </p>
       </Dialog>
     );
@@ -387,27 +387,27 @@ function Asking({ user, asked, without, tell, close }: AskingProps) {
         run={async (fields) => {
           const label = textOf(fields, "label");
           const { token } = await api.addToken(name, label);
-          tell("", { what: `The token ${plain(label)}.`, secret: token });
+          tell("", { what: `Token ${plain(label)}.`, secret: token });
         }}
       >
-        <Field label="Label" name="label" required placeholder="ci" note="What it is for: by this it is found and removed." />
+        <Field label="Label" name="label" required placeholder="ci" note="The token's purpose. The label identifies it in lists and when you revoke it." />
       </Dialog>
     );
   }
   if ("token" in asked) {
     return (
       <Dialog
-        title="Remove the token"
-        action="Remove"
+        title="Revoke token"
+        action="Revoke"
         danger
         close={close}
         run={async () => {
           await api.deleteToken(name, asked.token);
-          tell("The token is gone.");
+          tell("Token revoked.");
         }}
       >
         <p>
-          Whoever uses the token <Text value={asked.token} /> of {shown} is refused from now on.
+          Clients that use the token <Text value={asked.token} /> of {shown} are rejected from now on.
         </p>
       </Dialog>
     );
@@ -415,17 +415,17 @@ function Asking({ user, asked, without, tell, close }: AskingProps) {
   if ("revoke" in asked) {
     return (
       <Dialog
-        title="Take the permissions away"
-        action="Take away"
+        title="Revoke permissions"
+        action="Revoke"
         danger
         close={close}
         run={async () => {
           await api.deletePermission(asked.revoke);
-          tell("The permissions are gone.");
+          tell("Permissions revoked.");
         }}
       >
         <p>
-          {shown} can no longer use the virtual host <Text value={asked.revoke.vhost} />.
+          {shown} loses access to the virtual host <Text value={asked.revoke.vhost} />.
         </p>
       </Dialog>
     );
@@ -433,8 +433,8 @@ function Asking({ user, asked, without, tell, close }: AskingProps) {
   const isNew = asked.vhost === "";
   return (
     <Dialog
-      title={isNew ? "Add permissions" : "Change permissions"}
-      action={isNew ? "Add" : "Change"}
+      title={isNew ? "Add permissions" : "Edit permissions"}
+      action={isNew ? "Add" : "Save"}
       close={close}
       run={async (fields) => {
         await api.putPermission({
@@ -444,7 +444,7 @@ function Asking({ user, asked, without, tell, close }: AskingProps) {
           write: textOf(fields, "write"),
           read: textOf(fields, "read"),
         });
-        tell("The permissions are in effect.");
+        tell("Permissions saved.");
       }}
     >
       {isNew ? (
@@ -456,13 +456,13 @@ function Asking({ user, asked, without, tell, close }: AskingProps) {
         />
       ) : (
         <p>
-          In the virtual host <Text value={asked.vhost} />
+          Virtual host <Text value={asked.vhost} />
         </p>
       )}
-      <p class="faint">Regular expressions for names of queues and exchanges: .* is every name, nothing is none.</p>
-      <Field label="May declare and delete" name="configure" value={asked.configure} />
-      <Field label="May publish to" name="write" value={asked.write} />
-      <Field label="May consume from" name="read" value={asked.read} />
+      <p class="faint">Regular expressions for queue and exchange names: .* matches all, and an empty field matches none.</p>
+      <Field label="Configure (declare and delete)" name="configure" value={asked.configure} />
+      <Field label="Write (publish)" name="write" value={asked.write} />
+      <Field label="Read (consume)" name="read" value={asked.read} />
     </Dialog>
   );
 }

@@ -11,9 +11,9 @@ import { plain, Text } from "./text";
 import { Told } from "./told";
 
 const EVERY_MS = 3_000;
-const LIMITS = { "max-queues": "Queues at most", "max-connections": "Connections at most" };
+const LIMITS = { "max-queues": "Max queues", "max-connections": "Max connections" };
 
-/** Worlds of queues and exchanges that know nothing of one another. */
+/** Lists and edits virtual hosts, which are isolated sets of queues and exchanges. */
 export function VirtualHosts() {
   useLive();
   const [changes, setChanges] = useState(0);
@@ -31,7 +31,7 @@ export function VirtualHosts() {
   return (
     <>
       <div class="title">
-        <p>Each has queues, exchanges, policies and permissions of its own.</p>
+        <p>Each virtual host has its own queues, exchanges, policies and permissions.</p>
         {may && (
           <button type="button" onClick={() => setEdited("new")}>
             New virtual host…
@@ -80,8 +80,8 @@ export function VirtualHosts() {
                   {may && (
                     <td>
                       <div class="buttons">
-                        <button type="button" aria-label={`Change virtual host ${plain(each.name)}`} onClick={() => setEdited(each)}>
-                          Change…
+                        <button type="button" aria-label={`Edit virtual host ${plain(each.name)}`} onClick={() => setEdited(each)}>
+                          Edit…
                         </button>
                         {each.name !== DEFAULT_VHOST && (
                           <button
@@ -131,10 +131,10 @@ function Form({ vhost, limits, tell, close }: FormProps) {
         await api.deleteVhostLimit(name, limit);
       }
     }
-    tell(`The virtual host ${plain(name)} is ${vhost === null ? "there" : "changed"}.`);
+    tell(`The virtual host ${plain(name)} was ${vhost === null ? "created" : "updated"}.`);
   };
   return (
-    <Dialog title={vhost === null ? "New virtual host" : "Change the virtual host"} action={vhost === null ? "Create" : "Change"} close={close} run={run}>
+    <Dialog title={vhost === null ? "New virtual host" : "Edit virtual host"} action={vhost === null ? "Create" : "Save"} close={close} run={run}>
       {vhost === null ? (
         <Field label="Name" name="name" required />
       ) : (
@@ -144,11 +144,11 @@ function Form({ vhost, limits, tell, close }: FormProps) {
       )}
       <Field label="Description" name="description" value={vhost?.description} />
       <Choice
-        label="New queues are"
+        label="Default queue type"
         name="type"
         value={vhost?.defaultQueueType ?? "classic"}
         choices={{ classic: "classic", quorum: "quorum", stream: "stream" }}
-        note="where their clients name no type"
+        note="Used when a client declares a queue without a type."
       />
       {live.isAdmin && (
         <div class="pairs">
@@ -157,33 +157,33 @@ function Form({ vhost, limits, tell, close }: FormProps) {
           ))}
         </div>
       )}
-      {vhost === null && <p class="faint">Users need permissions in it before they can use it.</p>}
+      {vhost === null && <p class="faint">Users need permissions in the new virtual host before they can use it.</p>}
     </Dialog>
   );
 }
 
-/** Everything in it goes with it, so its name is typed. */
+/** Deletes a virtual host with all its contents. If it has queues, the user must type its name. */
 function Delete({ vhost, tell, close }: { vhost: Vhost; tell: (what: string) => void; close: () => void }) {
   const [typed, setTyped] = useState("");
   return (
     <Dialog
-      title="Delete the virtual host"
+      title="Delete virtual host"
       action="Delete"
       danger
       disabled={vhost.queues > 0 && typed !== vhost.name}
       close={close}
       run={async () => {
         await api.deleteVhost(vhost.name);
-        tell(`The virtual host ${plain(vhost.name)} is gone.`);
+        tell(`The virtual host ${plain(vhost.name)} was deleted.`);
       }}
     >
       <p>
-        <Text value={vhost.name} /> will be gone with {counted(vhost.queues, "queue")} and all their messages,{" "}
-        {counted(vhost.exchanges, "exchange")}, its policies and permissions. Its connections are closed.
+        <Text value={vhost.name} /> will be deleted with {counted(vhost.queues, "queue")} and all their messages,{" "}
+        {counted(vhost.exchanges, "exchange")}, its policies and permissions. Its connections will be closed.
       </p>
       {vhost.queues > 0 && (
         <label>
-          <span>To be sure, type its name</span>
+          <span>Type its name to confirm</span>
           <input name="sure" autocomplete="off" spellcheck={false} value={typed} onInput={(event) => setTyped(event.currentTarget.value)} />
         </label>
       )}

@@ -11,9 +11,12 @@ const EVERY_MS = 2_000;
 const SHOWN_CHARACTERS = 64_000;
 const PERMISSIONS = ["read", "write", "create", "delete", "admin"];
 
-/** One znode with its data, and the way to those above and below it. */
+/** Shows a znode with its data, and links to its ancestors and children. */
 export function Znodes({ path }: { path: string }) {
-  /** Names after which earlier parts of the list began; the last one is that of the part that is shown. */
+  /**
+   * A stack of page cursors: the child name after which each page starts. The last is the current
+   * page.
+   */
   const [before, setBefore] = useState([""]);
   useEffect(() => setBefore([""]), [path]);
   const after = before.at(-1) ?? "";
@@ -27,7 +30,7 @@ export function Znodes({ path }: { path: string }) {
     <>
       <Way path={path} />
       {gone ? (
-        <p class="panel notice">There is no such znode (any more).</p>
+        <p class="panel notice">This znode does not exist.</p>
       ) : problem !== "" ? (
         <p class="panel notice">{problem}</p>
       ) : (
@@ -39,12 +42,12 @@ export function Znodes({ path }: { path: string }) {
               Children<small>{count(znode.children)}</small>
             </h2>
             {znode.items.length === 0 ? (
-              <p class="panel notice">{znode.children === 0 ? "None." : "No more."}</p>
+              <p class="panel notice">{znode.children === 0 ? "None." : "No more children."}</p>
             ) : (
               <Children items={znode.items} />
             )}
             {(before.length > 1 || znode.items.length === ZNODES) && (
-              <nav class="pager" aria-label="Parts of the list">
+              <nav class="pager" aria-label="Pagination">
                 <button type="button" disabled={before.length === 1} onClick={() => setBefore(before.slice(0, -1))}>
                   Previous
                 </button>
@@ -68,12 +71,12 @@ function nameOf(path: string): string {
   return path.slice(path.lastIndexOf("/") + 1);
 }
 
-/** The path, with a link for each part of it. */
+/** The path, with a link for each segment. */
 function Way({ path }: { path: string }) {
   const names = path.split("/").filter((name) => name !== "");
   return (
     <nav class="way" aria-label="Path">
-      <a href={link("coordination", "znodes")} aria-label="The root">
+      <a href={link("coordination", "znodes")} aria-label="Root">
         /
       </a>
       {names.map((name, at) => {
@@ -96,13 +99,13 @@ function Details({ znode }: { znode: Znode }) {
     <dl class="panel details connection">
       <Detail name="Data">{`${bytes(znode.bytes)}, version ${count(znode.version)}`}</Detail>
       <Detail name="Created">{znode.createdMs === 0 ? "with the tree" : moment(znode.createdMs)}</Detail>
-      <Detail name="Changed">{znode.changedMs === 0 ? "never" : `${moment(znode.changedMs)}, ${ago(Date.now() - znode.changedMs)} ago`}</Detail>
-      <Detail name="Change numbers">{`${znode.czxid}, ${znode.mzxid}`}</Detail>
+      <Detail name="Modified">{znode.changedMs === 0 ? "never" : `${moment(znode.changedMs)}, ${ago(Date.now() - znode.changedMs)} ago`}</Detail>
+      <Detail name="czxid, mzxid">{`${znode.czxid}, ${znode.mzxid}`}</Detail>
       <Detail name="Watched by">{counted(znode.watchers, "client")}</Detail>
-      <Detail name="Lives">
+      <Detail name="Lifetime">
         <Life znode={znode} />
       </Detail>
-      <Detail name="Access">
+      <Detail name="ACL">
         {znode.access.map((each, at) => (
           <div key={at}>
             <Text value={each.scheme + ":" + each.id} /> <span class="faint">{rights(each.permissions)}</span>
@@ -124,7 +127,7 @@ function Detail({ name, children }: { name: string; children: preact.ComponentCh
 
 function rights(permissions: number): string {
   const all = PERMISSIONS.filter((_, bit) => (permissions & (1 << bit)) !== 0);
-  return all.length === PERMISSIONS.length ? "everything" : all.join(", ") || "nothing";
+  return all.length === PERMISSIONS.length ? "all" : all.join(", ") || "none";
 }
 
 function Life({ znode }: { znode: Child }) {
@@ -136,7 +139,7 @@ function Life({ znode }: { znode: Child }) {
     );
   }
   if (znode.container) {
-    return <>until its last child goes</>;
+    return <>until its last child is deleted</>;
   }
   return znode.ttlMs === undefined ? <>until it is deleted</> : <>{span(znode.ttlMs)} after its last change</>;
 }
@@ -154,7 +157,7 @@ function Data({ znode }: { znode: Znode }) {
         Data{znode.text === undefined && " in base64"}
         {json !== null && (
           <button type="button" class="inline" aria-pressed={asStored} onClick={() => setAsStored(!asStored)}>
-            As it is stored
+            Raw
           </button>
         )}
       </h2>
@@ -170,10 +173,10 @@ function Children({ items }: { items: Child[] }) {
         <thead>
           <tr>
             <th scope="col">Name</th>
-            <th scope="col">Ends with session</th>
+            <th scope="col">Ephemeral owner</th>
             <th scope="col" class="number">Children</th>
             <th scope="col" class="number">Data</th>
-            <th scope="col" class="number">Changed</th>
+            <th scope="col" class="number">Modified</th>
           </tr>
         </thead>
         <tbody>
@@ -184,14 +187,14 @@ function Children({ items }: { items: Child[] }) {
                   <Text value={nameOf(each.path)} />
                 </a>
                 {each.container && <span class="tag">container</span>}
-                {each.ttlMs !== undefined && <span class="tag">time to live</span>}
+                {each.ttlMs !== undefined && <span class="tag">TTL</span>}
               </th>
               <td class={each.session === undefined ? "nil" : ""}>
                 {each.session !== undefined && <a href={link("coordination", "sessions", each.session)}>{each.session}</a>}
               </td>
               <td class={each.children === 0 ? "number nil" : "number"} data-label="children">{count(each.children)}</td>
               <td class={each.bytes === 0 ? "number nil" : "number"} data-label="data">{bytes(each.bytes)}</td>
-              <td class="number" data-label="changed">{each.changedMs === 0 ? "–" : ago(Date.now() - each.changedMs) + " ago"}</td>
+              <td class="number" data-label="modified">{each.changedMs === 0 ? "–" : ago(Date.now() - each.changedMs) + " ago"}</td>
             </tr>
           ))}
         </tbody>

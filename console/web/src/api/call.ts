@@ -1,4 +1,4 @@
-/** Requests to the admin API; docs of each field are with the API. */
+/** Sends requests to the admin API. Its OpenAPI description documents each field. */
 
 export interface Page<T> {
   items: T[];
@@ -8,7 +8,7 @@ export interface Page<T> {
   pages: number;
 }
 
-/** Which part of a list, and in which order. */
+/** The page, filter and sort order of a list request. */
 export interface Part {
   page: number;
   pageSize: number;
@@ -19,10 +19,10 @@ export interface Part {
 
 export type Fields = Record<string, unknown>;
 
-/** Whether something changed: what was there already as it is asked for has not. */
+/** The result of a write. `changed` is false if the requested state already existed. */
 export type Done = { changed?: boolean };
 
-/** An answer other than 2xx. */
+/** A response with a status other than 2xx. */
 export class Refusal extends Error {
   constructor(
     readonly status: number,
@@ -33,16 +33,16 @@ export class Refusal extends Error {
 }
 
 const DEADLINE_MS = 5_000;
-/** A change waits for the disk, a move of many messages for each of them. */
+/** Writes wait for the disk, and a move waits for it for each of its messages. */
 const CHANGE_DEADLINE_MS = 30_000;
 
-/** @param body sent as JSON; a file as it is */
+/** @param body sent as JSON, or unchanged if it is a file */
 export async function call<T>(method: string, path: string, body?: unknown, more?: Record<string, string>): Promise<T> {
   const answer = await fetch("api/v1/" + path, {
     method,
     headers: {
       Accept: "application/json",
-      // Without it the browser would ask for a password in a window of its own.
+      // Prevents the browser from showing its own password prompt.
       "X-Mainstay-Console": "1",
       ...(body === undefined ? {} : { "Content-Type": "application/json" }),
       ...more,
@@ -55,12 +55,12 @@ export async function call<T>(method: string, path: string, body?: unknown, more
   const value = text.startsWith("{") ? JSON.parse(text) : {};
   if (!answer.ok) {
     const allowed = value.allowed ? ` Allowed: ${value.allowed}.` : "";
-    throw new Refusal(answer.status, value.message ? asSentence(value.message) + allowed : `The node answered ${answer.status}.`);
+    throw new Refusal(answer.status, value.message ? asSentence(value.message) + allowed : `The node returned HTTP ${answer.status}.`);
   }
   return value as T;
 }
 
-/** The node's sentences are for logs and terminals, too: there they go on behind a colon. */
+/** Capitalizes and punctuates a server message, which may be written to follow a colon in a log. */
 function asSentence(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1) + (/[.!?]$/.test(text) ? "" : ".");
 }
@@ -73,7 +73,7 @@ export function part({ page, pageSize, name: wanted, sort, reverse }: Part): str
   return `page=${page}&pageSize=${pageSize}&name=${name(wanted)}&sort=${sort}&reverse=${reverse}`;
 }
 
-/** All of a list. */
+/** Fetches a complete list. */
 export async function items<T>(path: string): Promise<T[]> {
   return (await call<{ items: T[] }>("GET", path)).items;
 }

@@ -1,10 +1,10 @@
-/** Clients of messaging. */
+/** Messaging connections, channels and consumers. */
 import { type Fields, type Page, type Part, call, name, part } from "./call";
 import { within } from "./messaging";
 
 export interface Connection {
   id: string;
-  /** Empty: the one that answers. */
+  /** Empty for the node that served the request. */
   node: string;
   name: string;
   client: string;
@@ -59,7 +59,7 @@ export interface Consumer {
   exclusive: boolean;
   prefetch: number;
   active: boolean;
-  /** Of a reader of a stream: the offset that it is given next, and how many messages it was not given yet. */
+  /** For a stream consumer: the next offset to deliver, and the number of undelivered messages. */
   nextOffset?: number;
   lag?: number;
 }

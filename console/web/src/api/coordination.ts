@@ -1,7 +1,7 @@
 /** Znodes, sessions and locks. */
 import { call, items, name } from "./call";
 
-/** Children of a znode that are shown at a time. */
+/** The number of child znodes per page. */
 export const ZNODES = 100;
 
 export interface Child {
@@ -11,7 +11,7 @@ export interface Child {
   version: number;
   createdMs: number;
   changedMs: number;
-  /** With which it ends. */
+  /** The session that owns an ephemeral znode. */
   session?: string;
   container?: boolean;
   ttlMs?: number;
@@ -20,10 +20,10 @@ export interface Child {
 export interface Znode extends Child {
   czxid: number;
   mzxid: number;
-  /** Clients of this node that watch it. */
+  /** The number of this node's clients that watch the znode. */
   watchers: number;
   access: { permissions: number; scheme: string; id: string }[];
-  /** Its data, or `base64` if that is no text; neither: it has none. */
+  /** The data, in `base64` if it is binary. Both fields are absent if the znode has no data. */
   text?: string;
   base64?: string;
   items: Child[];
@@ -32,9 +32,9 @@ export interface Znode extends Child {
 export interface ClientSession {
   id: string;
   timeoutMs: number;
-  /** How many it has had. */
+  /** The number of connections since the session began. */
   connections: number;
-  /** Empty: it is at another node, or nowhere now. */
+  /** Empty if the client is connected to another node, or disconnected. */
   client: string;
 }
 
@@ -61,7 +61,7 @@ export interface Lock {
 }
 
 export const coordinationApi = {
-  /** @param after children behind this name; empty: the first ones */
+  /** @param after lists the children after this name, or from the start if it is empty */
   znode: (path: string, after: string) =>
     call<Znode>("GET", `coordination/znodes?path=${name(path)}&after=${name(after)}&limit=${ZNODES}`),
   clientSessions: () => call<{ items: ClientSession[]; total: number }>("GET", "coordination/sessions?limit=1000"),

@@ -1,13 +1,13 @@
-/** Routes. */
+/** Gateway routes. */
 import { type Page, type Part, call, part } from "./call";
 
-/** What requests did since the node started. */
+/** Request counters since the node started. */
 export interface RouteTotals {
   requests: number;
   running: number;
   clientErrors: number;
   serverErrors: number;
-  /** How many took up to 0.25 ms, up to 0.5 ms, up to 1 ms and so on. */
+  /** A latency histogram with upper bounds of 0.25 ms, 0.5 ms, 1 ms and so on. */
   times: number[];
 }
 
@@ -24,15 +24,15 @@ export interface RoutePage extends Page<Route> {
   totals: RouteTotals;
 }
 
-/** What would become of a request. */
+/** How the gateway would handle a request. */
 export interface Explained {
-  /** Empty: none fits. */
+  /** Empty if no route matches. */
   route: string;
-  /** Status that the gateway answers with itself; 0: the request goes on. */
+  /** The status if the gateway responds itself, or 0 if it forwards the request. */
   answer: number;
   target: string;
   longestMs: number;
-  /** What that is made of. */
+  /** The components of `longestMs`. */
   longest: string[];
   predicates: string[];
   variables: Record<string, string>;

@@ -1,7 +1,7 @@
-/** Virtual hosts, and what is in them. */
+/** Virtual hosts and their resources. */
 import { type Done, type Fields, type Page, type Part, call, items, name, part } from "./call";
 
-/** Names, keys, tags, headers and payloads of messaging are whatever clients chose: they are shown by `Text` only. */
+/** Clients choose names, keys, tags, headers and payloads, so render them only with `Text`. */
 export interface Vhost {
   name: string;
   description: string;
@@ -17,7 +17,7 @@ export interface Policy {
   applyTo: string;
   priority: number;
   definition: Fields;
-  /** Bounds what other policies and arguments ask for. */
+  /** An operator policy caps the values that other policies and arguments set. */
   operator: boolean;
 }
 
@@ -36,7 +36,7 @@ export interface Limit {
   most: number;
 }
 
-/** What came of a file of definitions. */
+/** The result of importing a definitions file. */
 export interface Loaded {
   items: number;
   leftOut: string[];
@@ -50,9 +50,12 @@ export interface Queue {
   durable: boolean;
   autoDelete: boolean;
   exclusive: boolean;
-  /** `running`, or `down`: its figures are those that it had. */
+  /** `running`, or `down`, in which case the stats are the last known values. */
   state: string;
-  /** In a cluster: the node that gives its messages away, null while there is none, all that have a copy, and those of them that answer. */
+  /**
+   * In a cluster: the leader (null while there is none), the nodes with a replica, and those of
+   * them that are reachable.
+   */
   leader?: string | null;
   members?: string[];
   online?: string[];
@@ -64,9 +67,9 @@ export interface Queue {
   delivered: number;
   acked: number;
   redelivered: number;
-  /** Messages that it had already, by their publisher's numbers, and did not take again. */
+  /** Messages dropped as duplicates, by their publisher's sequence number. */
   duplicates: number;
-  /** Of a stream: the offset of its next message. */
+  /** For a stream: the offset of the next message. */
   endOffset?: number;
   publishRate: number;
   deliverRate: number;
@@ -98,7 +101,7 @@ export interface Binding {
 }
 
 export interface QueuedMessage {
-  /** In the queue, from 1. */
+  /** The position in the queue, starting at 1. */
   position: number;
   exchange: string;
   routingKey: string;
@@ -127,7 +130,7 @@ export interface Moved {
   stopped: string;
 }
 
-/** A path below messaging, of one virtual host. */
+/** Builds a messaging API path that is scoped to a virtual host. */
 export function within(vhost: string, path: string, ...names: string[]): string {
   return "messaging/" + [path, ...names.map(name)].join("/") + "?vhost=" + name(vhost);
 }
@@ -157,7 +160,7 @@ export const messagingApi = {
   deleteQueue: (vhost: string, queue: string) => call<unknown>("DELETE", within(vhost, "queues", queue)),
   purgeQueue: (vhost: string, queue: string) =>
     call<{ messages: number }>("POST", `messaging/queues/${name(queue)}/purge?vhost=${name(vhost)}`),
-  /** @param find text that a message has; empty: any message */
+  /** @param find the text to search for, or empty to match every message */
   peek: (vhost: string, queue: string, count: number, bodyBytes: number, find = "") =>
     call<{ items: QueuedMessage[]; looked: number }>(
       "GET",

@@ -1,7 +1,7 @@
-/** The node, its cluster, and who looks at them. */
+/** The node, its cluster, and the console session. */
 import { call } from "./call";
 
-/** What is wrong with the node, in its own words. */
+/** A health problem that the node reports. */
 export interface Problem {
   code: string;
   problem: string;
@@ -34,9 +34,9 @@ export interface Overview {
     beats: number;
     changes: number;
   };
-  /** Over all virtual hosts. */
+  /** Totals over all virtual hosts. */
   messaging: {
-    /** Figures are for users only, and nobody has signed in. */
+    /** True if messaging stats require authentication and no user is signed in. */
     hidden?: boolean;
     connections: number;
     queues: number;
@@ -49,11 +49,11 @@ export interface Overview {
     acked: number;
     redelivered: number;
   };
-  /** Whom each port lets in, in words; `messaging` are several. */
+  /** Describes which clients each listener accepts. `messaging` covers several listeners. */
   access: Record<string, string>;
 }
 
-/** What a page sees of messaging that is for users only. */
+/** The placeholder for messaging stats that require authentication. */
 const NO_MESSAGING: Overview["messaging"] = {
   hidden: true,
   connections: 0,
@@ -87,23 +87,23 @@ export interface ClusterNode {
   name: string;
   state: "up" | "away";
   leads: number;
-  /** Absent while it is away. */
+  /** Absent while the node is down. */
   behind?: number;
   mayStop: boolean;
-  /** Begins with yes or no. */
+  /** Starts with yes or no. */
   stopSentence: string;
   impairments: string[];
   address?: string;
   release?: string;
-  /** It leads nothing until its next start. */
+  /** The node leads no raft group until it restarts. */
   drained?: boolean;
-  /** Another node takes its place. */
+  /** The node is being replaced. */
   leaving?: boolean;
 }
 
-/** What will happen to a node, a sentence for each step. */
+/** The steps of replacing or removing a node, one sentence each. */
 export interface Plan {
-  /** Why it cannot be, empty if it can. */
+  /** Why the operation is not possible, or empty if it is. */
   objection: string;
   losesData: boolean;
   steps: string[];
@@ -113,15 +113,15 @@ export interface Replacement extends Plan {
   needsMachine: boolean;
 }
 
-/** Who leads what, so that all nodes have about the same to do. */
+/** Leader transfers that even out the load across the nodes. */
 export interface Rebalance {
   moves: { group: string; from: string; to: string; percent: number }[];
   nodes: { node: number; name: string; percentBefore: number; percentAfter: number }[];
 }
 
-/** Whose copies of queues had better be on another node. */
+/** Proposed moves of data replicas to other nodes. */
 export interface Copies {
-  /** Why none can move now, empty if they can. */
+  /** Why no replicas can move now, or empty if they can. */
   objection: string;
   moves: { from: number; fromName: string; to: number; toName: string; why: string; steps: string[] }[];
 }
@@ -133,26 +133,26 @@ export interface Invitation {
 
 export interface ClusterGroup {
   name: string;
-  /** -1: none. */
+  /** -1 if there is no leader. */
   leader: number;
   voters: number[];
   endOffset: number;
-  /** By the node's number. */
+  /** The lag in entries, by node id. */
   behind: Record<string, number>;
 }
 
 export interface Cluster {
   state: "HEALTHY" | "DEGRADED" | "HALTED";
   verdict: string;
-  /** How far copies of queues are that somebody moves; empty if none move. */
+  /** The progress of a replica move, or empty if there is none. */
   moving?: string;
-  /** The node that gives them. */
+  /** The source node of the replica move. */
   movingFrom?: number;
   nodes: ClusterNode[];
   groups: ClusterGroup[];
 }
 
-/** Columns of the node's own memory: each series is as long as `atMs`. */
+/** The metric history that the node keeps in memory. Each series has the same length as `atMs`. */
 export interface History {
   nowMs: number;
   stepMs: number;
@@ -168,15 +168,15 @@ export interface Event {
   text: string;
 }
 
-/** Who the node takes this page for; `user` is empty for somebody who needed none. */
+/** The identity of this browser. `user` is empty if the node required no authentication. */
 export interface Session {
   user: string;
   role: string;
-  /** Those that the user is bound to; none: it reaches all. */
+  /** The namespaces that the user is restricted to, or empty for all. */
   namespaces: string[];
-  /** Whether there are users. */
+  /** Whether any users exist. */
   users: boolean;
-  /** Whether it is the sign-in form's work: then one can sign out, too. */
+  /** Whether the user signed in through the form, and can therefore sign out. */
   session: boolean;
 }
 
@@ -195,7 +195,7 @@ export const nodeApi = {
   removal: (node: number) => call<Plan>("GET", `cluster/nodes/${node}/removal`),
   removeNode: (node: number, losingData: boolean) =>
     call<unknown>("DELETE", `cluster/nodes/${node}?lose-data=${losingData}`),
-  /** Watches the nodes for so long first. */
+  /** Measures the load for `seconds` before it plans the transfers. */
   rebalance: (seconds: number, dryRun: boolean) => call<Rebalance>("POST", "cluster/rebalance", { seconds, dryRun }),
   copies: () => call<Copies>("GET", "cluster/copies"),
   moveCopies: (from: number, to: number) => call<unknown>("POST", "cluster/copies", { from: `${from}`, to: `${to}` }),

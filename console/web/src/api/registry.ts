@@ -19,7 +19,7 @@ export interface Instance {
   port: number;
   securePort: number;
   zone: string;
-  /** What is in effect: an operator's, or the owner's own. */
+  /** The effective weight: an operator's override, or else the registered weight. */
   weight: number;
   ownWeight: number;
   metadata: Record<string, string>;
@@ -28,7 +28,7 @@ export interface Instance {
   registeredMs: number;
   changedMs: number;
   revision: number;
-  /** The lease is known only to the member that leads the service. */
+  /** Only the node that leads the service's raft group knows the lease. */
   lastBeatAgeMs?: number;
   leaseLeftMs?: number;
   held?: string;
@@ -57,7 +57,7 @@ export interface Namespace {
   instances: number;
 }
 
-/** Who is told of a service's changes over the streaming protocol. */
+/** A client that subscribes to a service over the streaming protocol. */
 export interface Subscriber {
   who: string;
   service: string;

@@ -5,7 +5,7 @@ export interface User {
   name: string;
   role: string;
   namespaces: string[];
-  /** Labels. */
+  /** The tokens' labels. */
   tokens: string[];
   createdMs: number;
   changedMs: number;
@@ -13,7 +13,7 @@ export interface User {
 
 export const usersApi = {
   users: () => items<User>("users"),
-  /** The answer has the password if none was given. */
+  /** The response contains a generated password if the request had none. */
   addUser: (user: string, body: Fields) => call<{ password?: string; first: boolean }>("PUT", "users/" + name(user), body, ONLY_NEW),
   changeUser: (user: string, body: Fields) => call<unknown>("PUT", "users/" + name(user), body),
   deleteUser: (user: string) => call<unknown>("DELETE", "users/" + name(user)),

@@ -168,7 +168,7 @@ class ConsoleMessagingTest {
 
         browser.click(markup);
         browser.awaitText("h1", markup);
-        browser.click("Look");
+        browser.click("Peek");
         browser.awaitText(".messages tbody th", "<script>harmed=1</script>U+202Eend");
         browser.click("<script>harmed=1</script>U+202Eend");
         browser.awaitText(".fields th", "<i>");
@@ -176,7 +176,7 @@ class ConsoleMessagingTest {
 
         open("exchanges", "/", "events");
         Conditions.await(
-                "the queue in the picture",
+                "the queue in the diagram",
                 TIMEOUT,
                 () ->
                         String.valueOf(
@@ -240,7 +240,7 @@ class ConsoleMessagingTest {
         }
         open("queues", "/", "dead");
         browser.awaitText(".tiles > div", "Ready\n3");
-        browser.click("Look");
+        browser.click("Peek");
         browser.awaitText(".messages .tag", "dead letter");
         browser.click("m0");
         browser.awaitText(".fields th", "x-first-death-queue");
@@ -282,7 +282,7 @@ class ConsoleMessagingTest {
         browser.click("Purge\u2026");
         browser.awaitText("dialog", "4 ready messages");
         browser.click("Purge");
-        browser.awaitText("[role=status]", "4 messages dropped.");
+        browser.awaitText("[role=status]", "4 messages purged.");
 
         browser.click("Delete\u2026");
         browser.click("Cancel");
@@ -310,7 +310,7 @@ class ConsoleMessagingTest {
         browser.click("Create");
         browser.awaitText("h1", "made");
         browser.awaitText(".fields tr", "x-max-length\t5");
-        browser.awaitText(".fields tr", "Dead letters to exchange\t(default)");
+        browser.awaitText(".fields tr", "Dead letter exchange\t(default)");
 
         open("exchanges");
         browser.click("New exchange\u2026");
@@ -321,26 +321,26 @@ class ConsoleMessagingTest {
         browser.fill("destination", "made");
         browser.fill("routingKey", "order.#");
         browser.click("Bind");
-        browser.awaitText("[role=status]", "leads to");
+        browser.awaitText("[role=status]", "was created.");
         channel.basicPublish("made.events", "order.new", null, new byte[1]);
         channel.waitForConfirms();
         assertThat(channel.messageCount("made")).isEqualTo(1);
         browser.click("Remove\u2026");
-        browser.awaitText("dialog", "will no longer lead to the queue made with the key order.#");
+        browser.awaitText("dialog", "will no longer route to the queue made with routing key order.#");
         browser.click("Remove");
-        browser.awaitText(".notice", "Nothing is bound to it");
+        browser.awaitText(".notice", "No bindings.");
 
         open("queues", "/", "made");
-        browser.click("Change limits\u2026");
+        browser.click("Edit limits\u2026");
         browser.fill("message-ttl", "60000");
         browser.click("Create");
-        browser.awaitText(".fields tr", "Messages live\t1 min");
+        browser.awaitText(".fields tr", "Message TTL\t1 min");
         open("admin", "policies");
         browser.awaitText("tbody tr", "^made$");
         browser.click("Delete\u2026");
         browser.awaitText("dialog", "message-ttl = 60000");
         browser.click("Delete");
-        browser.awaitText(".notice", "There is no policy");
+        browser.awaitText(".notice", "No policies.");
         // The reserved name was rejected.
         assertThat(browser.errors()).allMatch(line -> line.contains(" 400 "));
     }
@@ -389,12 +389,12 @@ class ConsoleMessagingTest {
         browser.awaitText(".tiles > div", "Ready\n121");
         browser.script("document.querySelector('.messages input').focus()");
         browser.type("LINES");
-        browser.click("Look");
-        browser.awaitText(".messages", "1 message of the next 121 has");
+        browser.click("Peek");
+        browser.awaitText(".messages", "1 message of the next 121 contains");
         browser.awaitText(".messages tbody td", "121");
         browser.script("document.querySelector('.messages .disclose').click()");
         browser.awaitText(".payload", "{\n  \"id\": 12345678901234567890,\n  \"lines\": []\n}");
-        browser.click("As it was sent");
+        browser.click("Raw");
         browser.awaitText(".payload", "{\"id\":12345678901234567890,\"lines\":[]}");
         channel.queuePurge("searched");
     }
@@ -425,24 +425,24 @@ class ConsoleMessagingTest {
         browser.click("New token\u2026");
         browser.fill("label", "ci");
         browser.click("Create");
-        browser.awaitText("[role=status]", "The token");
+        browser.awaitText("[role=status]", "Copy it now");
 
         open("admin", "definitions");
-        browser.awaitText("h2", "Load");
+        browser.awaitText("h2", "Import");
         Path file = directory.resolve("definitions.json");
         Files.writeString(
                 file,
                 "{\"vhosts\":[{\"name\":\"/\"}],\"queues\":[{\"name\":\"loaded\",\"vhost\":\"/\",\"durable\":true,\"auto_delete\":false,\"arguments\":{}}]}");
         browser.upload("definitions", file);
         browser.awaitText("dialog", "definitions.json");
-        browser.click("Load");
-        browser.awaitText("[role=status]", "2 of 2 items loaded");
+        browser.click("Import");
+        browser.awaitText("[role=status]", "2 of 2 items imported");
         open("queues", "/", "loaded");
         browser.awaitText("h1", "loaded");
 
         open("admin", "users", "shop");
         browser.click("Delete\u2026");
-        browser.awaitText("dialog", "shop will be gone with a token");
+        browser.awaitText("dialog", "shop will be deleted with 1 token");
         browser.click("Delete");
         browser.awaitNoText("tbody th", "shop");
         browser.click("Sign out");

@@ -136,9 +136,9 @@ class ConsoleTest {
             browser.awaitText(".list tbody tr", "orders");
             browser.script(
                     "const form = document.querySelector('.trial form'); form.url.value = '/orders/42'; form.requestSubmit()");
-            browser.awaitText(".outcome", "answers with 200 by itself");
+            browser.awaitText(".outcome", "responds directly with 200");
             browser.awaitText(".outcome .step", "+ X-Id: 42");
-            browser.awaitText(".outcome li", "does not fit Header=X-Beta");
+            browser.awaitText(".outcome li", "does not match Header=X-Beta");
             assertThat(browser.errors()).isEmpty();
         } finally {
             TestHttp.call("DELETE", routes + "beta", "");
@@ -156,19 +156,19 @@ class ConsoleTest {
                 .step(nobody + "/take", nobody + "/put-back", "{}")
                 .submit();
         browser.click("Transactions");
-        browser.awaitText("tbody .status", "held up");
+        browser.awaitText("tbody .status", "stalled");
         browser.click("order-<b>4711</b>");
         browser.awaitText("tbody .status", "no result");
-        browser.click("Undo it…");
+        browser.click("Roll back…");
         browser.script(
                 "document.querySelector('dialog [name=reason]').value = 'the customer called'");
-        browser.click("Undo");
+        browser.click("Roll back");
         browser.awaitText("tbody td", "compensate");
         browser.awaitText("tbody .status", "no result");
         browser.click("Skip…");
         browser.script("document.querySelector('dialog [name=reason]').value = 'put back by hand'");
         browser.click("Skip");
-        browser.awaitText(".details .status", "undone");
+        browser.awaitText(".details .status", "rolled back");
         browser.awaitText("tbody td", "put back by hand");
         assertThat(browser.errors()).isEmpty();
     }
@@ -192,22 +192,22 @@ class ConsoleTest {
         browser.awaitText(".list tbody tr", "billing");
         browser.click("billing");
         browser.awaitText("tbody tr", "payments");
-        browser.awaitText(".plot", "Waiting");
-        browser.awaitText("[data-label=waiting]", "2");
+        browser.awaitText(".plot", "Lag");
+        browser.awaitText("[data-label=lag]", "2");
 
-        browser.click("Read from elsewhere\u2026");
-        browser.click("Show what moves");
+        browser.click("Reset offsets\u2026");
+        browser.click("Preview");
         browser.awaitText("dialog li", "partition 0: from 1 to 0");
-        browser.click("Move");
-        browser.awaitText("[data-label=waiting]", "3");
+        browser.click("Reset");
+        browser.awaitText("[data-label=lag]", "3");
 
         browser.click("payments");
         browser.awaitText("h1", "payments");
-        browser.click("Look");
+        browser.click("Browse");
         browser.awaitText("[aria-label=Records] tbody th", "record 2");
         browser.click("Delete\u2026");
         browser.click("Delete");
-        browser.awaitText(".notice", "There is no topic.");
+        browser.awaitText(".notice", "No topics.");
         assertThat(browser.errors()).isEmpty();
     }
 
@@ -244,7 +244,7 @@ class ConsoleTest {
                                         browser.script(
                                                 "return document.querySelectorAll('.plot canvas').length")));
         Conditions.await(
-                "beats in the plot's heading",
+                "heartbeats in the plot's heading",
                 Duration.ofSeconds(60),
                 () -> {
                     assertThat(eureka.renew("ORDERS", "orders-1")).isEqualTo(200);
@@ -310,7 +310,7 @@ class ConsoleTest {
 
     @Test
     void massExpiryShowsOneBannerAndNoFalseEmptyState() throws Exception {
-        browser.awaitText(".health", "All is well.");
+        browser.awaitText(".health", "Healthy.");
         // Their port accepts connections. So they all miss heartbeats before any lease expires, but
         // are not proven dead.
         try (ServerSocket alive = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
@@ -325,19 +325,19 @@ class ConsoleTest {
 
     private void releaseProtectedInstances() throws Exception {
         // The first instances may expire before enough are missing to count as a mass loss.
-        browser.awaitText(".health", " instances stopped beating together, of 2 services.");
+        browser.awaitText(".health", " instances stopped sending heartbeats at once, in 2 services.");
         assertThat(browser.texts(".health .banner")).hasSize(1);
         assertThat(browser.texts(".health .banner > p")).hasSize(2);
         browser.script("document.querySelector('.health summary').click()");
         browser.awaitText(".held th", "LOST-B");
         browser.awaitText(".held td", " of ");
 
-        browser.click("Let them go\u2026");
-        browser.awaitText("dialog", " instances that do not beat will be removed");
-        browser.click("Let them go");
-        browser.awaitText(".notice", "No service is registered now.");
-        browser.awaitText(".health", "All is well.");
-        browser.awaitText("[aria-label=Lately] li", "LOST-A");
+        browser.click("Evict instances\u2026");
+        browser.awaitText("dialog", " instances without heartbeats will be evicted");
+        browser.click("Evict");
+        browser.awaitText(".notice", "No services are currently registered.");
+        browser.awaitText(".health", "Healthy.");
+        browser.awaitText("[aria-label='Recent events'] li", "LOST-A");
         assertThat(browser.texts("main")).noneMatch(shown -> shown.contains("yet"));
         assertThat(browser.errors()).isEmpty();
     }
@@ -350,26 +350,26 @@ class ConsoleTest {
         browser.click("orders-1");
         browser.click("Take out of service\u2026");
         browser.awaitText("dialog", "Clients stop calling orders-1.");
-        browser.click("Take out");
+        browser.click("Take out of service");
         browser.awaitText(INSTANCES_STATUS, "out of service");
         assertThat(seenByClients()).contains("OUT_OF_SERVICE");
 
         browser.click("Change weight\u2026");
         browser.fill("weight", "70");
         browser.click("Change");
-        browser.awaitText(".details", "70 by an operator, 100 of its own");
+        browser.awaitText(".details", "70 (overridden; registered with 100)");
         assertThat(seenByClients()).contains("\"weight\":\"70\"");
         browser.click("Change weight\u2026");
         browser.fill("weight", "");
         browser.click("Change");
-        browser.awaitNoText(".details", "by an operator");
+        browser.awaitNoText(".details", "overridden");
 
-        browser.click("Give it back its own status\u2026");
-        browser.click("Give back");
+        browser.click("Clear status override\u2026");
+        browser.click("Clear override");
         browser.awaitText(INSTANCES_STATUS, "up");
         browser.click("Remove\u2026");
         browser.click("Remove");
-        browser.awaitText(".notice", "This service has no instance.");
+        browser.awaitText(".notice", "This service has no instances.");
         // The page requested a service that was already removed.
         assertThat(browser.errors()).allMatch(line -> line.contains(" 404 "));
     }
@@ -390,7 +390,7 @@ class ConsoleTest {
         browser.type("/");
         browser.type("p");
         browser.awaitNoText(SERVICES, "ORDERS");
-        browser.click("All");
+        browser.click("Total");
         await(
                 "the larger service first",
                 () -> browser.texts(SERVICES).getFirst().equals("PRODUCT"));
@@ -550,7 +550,7 @@ class ConsoleTest {
         browser.fill("user", "root");
         browser.fill("password", "wrong password");
         browser.click("Sign in");
-        browser.awaitText("[role=alert]", "User or password is wrong.");
+        browser.awaitText("[role=alert]", "Incorrect user name or password.");
         browser.fill("password", "root password");
         browser.click("Sign in");
         browser.awaitText("h1", "Overview");

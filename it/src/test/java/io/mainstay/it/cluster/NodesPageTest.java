@@ -25,18 +25,18 @@ class NodesPageTest {
             browser.awaitText(".verdict", "Any one node may be lost.");
 
             browser.clickByLabel("Drain three");
-            browser.awaitText(".told", "The others take over what ");
+            browser.awaitText(".told", "Transferring the leaderships of ");
             browser.awaitText(".nodes .tag", "drained");
-            browser.clickByLabel("Let three lead again");
-            browser.awaitText(".told", " leads again within seconds.");
+            browser.clickByLabel("Undrain three");
+            browser.awaitText(".told", " will lead raft groups again within seconds.");
 
             browser.click("Rebalance\u2026");
-            browser.awaitText("dialog", "Give each node about the same to do");
-            browser.awaitNoText("dialog", "Watches for some seconds");
+            browser.awaitText("dialog", "Rebalance leaders");
+            browser.awaitNoText("dialog", "Measuring the load");
             browser.click("Cancel");
 
-            browser.click("Move copies\u2026");
-            browser.awaitText("dialog", "The copies lie well");
+            browser.click("Move replicas\u2026");
+            browser.awaitText("dialog", "No replicas need to move.");
             browser.click("Cancel");
 
             browser.clickByLabel("Replace three");
@@ -44,13 +44,13 @@ class NodesPageTest {
             browser.click("Replace");
             browser.awaitText(".told", "mainstay start --join");
             browser.awaitText(".nodes .tag", "being replaced");
-            browser.clickByLabel("Keep three");
-            browser.awaitText(".told", " stays.");
+            browser.clickByLabel("Cancel replacement of three");
+            browser.awaitText(".told", " was cancelled.");
 
             browser.clickByLabel("Remove three");
             browser.awaitText("dialog li", "Its process exits");
             browser.click("Remove");
-            browser.awaitText(".told", " is none of the cluster any more.");
+            browser.awaitText(".told", " was removed from the cluster.");
             browser.awaitNoText(".nodes .name", "three");
             assertThat(browser.errors()).isEmpty();
         }
