@@ -1,13 +1,13 @@
 import { useState } from "preact/hooks";
 import { api } from "./api";
-import { sentence } from "./dialog";
+import { errorMessage } from "./dialog";
 import { Field, textOf } from "./forms";
 import { live } from "./live";
-import { Told } from "./told";
+import { StatusMessage } from "./status-message";
 
 /** The form for changing the signed-in user's password. */
 export function Account() {
-  const [told, setTold] = useState("");
+  const [statusText, setStatusText] = useState("");
   const [problem, setProblem] = useState("");
   const submit = async (event: SubmitEvent & { currentTarget: HTMLFormElement }) => {
     event.preventDefault();
@@ -22,14 +22,14 @@ export function Account() {
         // Changing the password ended the previous session.
         await live.signIn(user, textOf(fields, "password"));
       }
-      setTold("Password changed. Your tokens remain valid.");
+      setStatusText("Password changed. Your tokens remain valid.");
     } catch (failure) {
-      setProblem(sentence(failure));
+      setProblem(errorMessage(failure));
     }
   };
   return (
     <>
-      <Told text={told} />
+      <StatusMessage text={statusText} />
       <form class="panel plain-form" onSubmit={submit}>
         <Field label="Current password" name="current" type="password" required />
         <Field label="New password" name="password" type="password" required />

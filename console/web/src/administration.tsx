@@ -1,8 +1,8 @@
 import { Account } from "./account";
-import { link, linkBack } from "./address";
+import { link, linkBack } from "./hash-router";
 import { Definitions } from "./definitions";
 import { live, useLive } from "./live";
-import { DEFAULT_VHOST } from "./pages";
+import { DEFAULT_VHOST } from "./paging";
 import { Policies } from "./policies";
 import { User, Users } from "./users";
 import { VirtualHosts } from "./vhosts";

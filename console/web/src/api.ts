@@ -7,8 +7,8 @@ import { connectionsApi } from "./api/connections";
 import { gatewayApi } from "./api/gateway";
 import { coordinationApi } from "./api/coordination";
 
-export { Refusal, call, items } from "./api/call";
-export type { Fields, Page, Part } from "./api/call";
+export { ApiError, call, items } from "./api/call";
+export type { Fields, Page, ListQuery } from "./api/call";
 export * from "./api/node";
 export * from "./api/registry";
 export * from "./api/users";

@@ -1,14 +1,14 @@
 import { useEffect } from "preact/hooks";
-import { linkBack, usePlace } from "./address";
+import { linkBack, useHashLocation } from "./hash-router";
 import { Administration } from "./administration";
 import { Connection, Connections } from "./connections";
 import { Coordination } from "./coordination";
 import { Exchange, Exchanges } from "./exchanges";
 import { live, useLive } from "./live";
-import { ConnectionLost } from "./notices";
+import { ConnectionLost } from "./banners";
 import { Nodes } from "./nodes";
 import { Overview } from "./overview";
-import { DEFAULT_VHOST } from "./pages";
+import { DEFAULT_VHOST } from "./paging";
 import { Queue } from "./queue";
 import { Queues } from "./queues";
 import { Registry } from "./registry";
@@ -34,7 +34,7 @@ const TITLES = {
 
 type Name = keyof typeof TITLES;
 
-const OF_MESSAGING: Name[] = ["queues", "exchanges", "topics", "connections", "admin"];
+const MESSAGING_PAGES: Name[] = ["queues", "exchanges", "topics", "connections", "admin"];
 
 function isPage(name: string | undefined): name is Name {
   return name !== undefined && Object.hasOwn(TITLES, name);
@@ -42,17 +42,17 @@ function isPage(name: string | undefined): name is Name {
 
 export function App() {
   const { connection, overview } = useLive();
-  const { names: path } = usePlace();
+  const { names: path } = useHashLocation();
   const page: Name = isPage(path[0]) ? path[0] : "overview";
   useEffect(() => {
     document.title = `${TITLES[page]} · ${overview?.node ?? "Mainstay"}`;
   }, [page, overview?.node]);
   return (
     <>
-      <Head page={page} />
+      <Header page={page} />
       <main id="main" tabIndex={-1}>
         <ConnectionLost live={live} />
-        {connection === "signed-out" || (live.needsUser && OF_MESSAGING.includes(page)) ? (
+        {connection === "signed-out" || (live.needsUser && MESSAGING_PAGES.includes(page)) ? (
           <SignIn />
         ) : overview === null ? (
           connection === "connecting" && <p class="faint">Connecting…</p>
@@ -98,7 +98,7 @@ function Content({ page, names }: { page: Name; names: string[] }) {
   }
 }
 
-function Head({ page }: { page: Name }) {
+function Header({ page }: { page: Name }) {
   const { connection, overview, session } = useLive();
   const [theme, setTheme] = useTheme();
   // On a phone, the navigation bar is wider than the screen.
@@ -146,7 +146,7 @@ function Head({ page }: { page: Name }) {
             <span class="unseen">Signed in as</span> {session.user} <span class="unseen">{session.role.toLowerCase()}</span>
           </span>
         )}
-        {live.needsUser && !OF_MESSAGING.includes(page) && <a href="#/queues">Sign in</a>}
+        {live.needsUser && !MESSAGING_PAGES.includes(page) && <a href="#/queues">Sign in</a>}
         {session?.session && (
           <button type="button" onClick={() => void live.signOut()}>
             Sign out

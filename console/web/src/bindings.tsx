@@ -1,13 +1,13 @@
 import { useState } from "preact/hooks";
-import { link } from "./address";
+import { link } from "./hash-router";
 import { api, type Binding, type Page } from "./api";
 import { Dialog } from "./dialog";
-import { Choice, Field, textOf, typedLines } from "./forms";
-import { count, counted } from "./format";
-import { useFollowed } from "./followed";
+import { Choice, Field, textOf, parseTypedLines } from "./forms";
+import { count, pluralize } from "./format";
+import { usePolled } from "./polling";
 import { live } from "./live";
-import { FIRST } from "./pages";
-import { plain, Text } from "./text";
+import { FIRST_PAGE } from "./paging";
+import { plainText, Text } from "./text";
 
 interface Props {
   vhost: string;
@@ -17,25 +17,25 @@ interface Props {
   bindings: Page<Binding>;
   /** The end of each binding to display. The page's resource is the other end. */
   other: "source" | "destination";
-  tell: (what: string) => void;
+  onResult: (what: string) => void;
   /** The fixed end of new bindings, if they can be created here. */
   bind?: Partial<Binding>;
 }
 
 /** Lists the bindings from an exchange, or to a queue or exchange. */
-export function Bindings({ vhost, title, none, bindings, other, tell, bind }: Props) {
-  const [making, setMaking] = useState(false);
-  const [ending, setEnding] = useState<Binding | null>(null);
-  const may = live.mayChange;
+export function Bindings({ vhost, title, none, bindings, other, onResult, bind }: Props) {
+  const [creating, setCreating] = useState(false);
+  const [removing, setRemoving] = useState<Binding | null>(null);
+  const canWrite = live.canWrite;
   return (
     <section aria-label={title}>
       <div class="title">
         <h2>
           {title}
-          <small>{counted(bindings.found, "binding")}</small>
+          <small>{pluralize(bindings.found, "binding")}</small>
         </h2>
-        {may && bind !== undefined && (
-          <button type="button" onClick={() => setMaking(true)}>
+        {canWrite && bind !== undefined && (
+          <button type="button" onClick={() => setCreating(true)}>
             Bind…
           </button>
         )}
@@ -50,14 +50,14 @@ export function Bindings({ vhost, title, none, bindings, other, tell, bind }: Pr
                 <th scope="col">{other === "source" ? "Source exchange" : "Destination"}</th>
                 <th scope="col">Routing key</th>
                 <th scope="col">Arguments</th>
-                {may && <th scope="col">{""}</th>}
+                {canWrite && <th scope="col">{""}</th>}
               </tr>
             </thead>
             <tbody>
               {bindings.items.map((each, at) => (
                 <tr key={at}>
                   <th scope="row" class="name">
-                    <End vhost={vhost} binding={each} end={other} />
+                    <BindingEnd vhost={vhost} binding={each} end={other} />
                   </th>
                   <td class="name" data-label="key">{each.routingKey === "" ? <span class="faint">none</span> : <Text value={each.routingKey} />}</td>
                   <td class={Object.keys(each.arguments).length === 0 ? "name nil" : "name"} data-label="arguments">
@@ -67,13 +67,13 @@ export function Bindings({ vhost, title, none, bindings, other, tell, bind }: Pr
                       <Text value={JSON.stringify(each.arguments)} max={1_000} />
                     )}
                   </td>
-                  {may && (
+                  {canWrite && (
                     <td>
                       <button
                         type="button"
                         class="danger"
-                        aria-label={`Remove the binding of ${plain(each.destination)} with routing key ${plain(each.routingKey)}`}
-                        onClick={() => setEnding(each)}
+                        aria-label={`Remove the binding of ${plainText(each.destination)} with routing key ${plainText(each.routingKey)}`}
+                        onClick={() => setRemoving(each)}
                       >
                         Remove…
                       </button>
@@ -90,25 +90,25 @@ export function Bindings({ vhost, title, none, bindings, other, tell, bind }: Pr
           Showing the first {count(bindings.items.length)} of {count(bindings.found)}.
         </p>
       )}
-      {making && bind !== undefined && <Bind vhost={vhost} of={bind} tell={tell} close={() => setMaking(false)} />}
-      {ending !== null && (
+      {creating && bind !== undefined && <BindDialog vhost={vhost} of={bind} onResult={onResult} close={() => setCreating(false)} />}
+      {removing !== null && (
         <Dialog
           title="Remove binding"
           action="Remove"
           danger
-          close={() => setEnding(null)}
+          close={() => setRemoving(null)}
           run={async () => {
-            await api.unbind(vhost, ending);
-            tell("Binding removed.");
+            await api.unbind(vhost, removing);
+            onResult("Binding removed.");
           }}
         >
           <p>
-            The exchange <Text value={ending.source} /> will no longer route to the {ending.toExchange ? "exchange" : "queue"}{" "}
-            <Text value={ending.destination} />
-            {ending.routingKey !== "" && (
+            The exchange <Text value={removing.source} /> will no longer route to the {removing.toExchange ? "exchange" : "queue"}{" "}
+            <Text value={removing.destination} />
+            {removing.routingKey !== "" && (
               <>
                 {" "}
-                with routing key <Text value={ending.routingKey} />
+                with routing key <Text value={removing.routingKey} />
               </>
             )}
             . Messages already in queues are not affected.
@@ -119,7 +119,7 @@ export function Bindings({ vhost, title, none, bindings, other, tell, bind }: Pr
   );
 }
 
-function End({ vhost, binding, end }: { vhost: string; binding: Binding; end: "source" | "destination" }) {
+function BindingEnd({ vhost, binding, end }: { vhost: string; binding: Binding; end: "source" | "destination" }) {
   const isExchange = end === "source" || binding.toExchange;
   return (
     <>
@@ -131,26 +131,26 @@ function End({ vhost, binding, end }: { vhost: string; binding: Binding; end: "s
   );
 }
 
-function Bind({ vhost, of, tell, close }: { vhost: string; of: Partial<Binding>; tell: (what: string) => void; close: () => void }) {
+function BindDialog({ vhost, of, onResult, close }: { vhost: string; of: Partial<Binding>; onResult: (what: string) => void; close: () => void }) {
   const run = async (fields: FormData) => {
     const binding: Binding = {
       source: of.source ?? textOf(fields, "source"),
       destination: of.destination ?? textOf(fields, "destination"),
       toExchange: of.toExchange ?? textOf(fields, "kind") === "exchange",
       routingKey: textOf(fields, "routingKey"),
-      arguments: typedLines(textOf(fields, "arguments")),
+      arguments: parseTypedLines(textOf(fields, "arguments")),
     };
     const { changed } = await api.bind(vhost, binding);
-    const ends = `The binding from ${plain(binding.source)} to ${plain(binding.destination)}`;
-    tell(changed === false ? `${ends} already exists.` : `${ends} was created.`);
+    const ends = `The binding from ${plainText(binding.source)} to ${plainText(binding.destination)}`;
+    onResult(changed === false ? `${ends} already exists.` : `${ends} was created.`);
   };
-  const { value: exchanges } = useFollowed("names of exchanges in " + vhost, () => api.exchanges(vhost, FIRST), 0);
-  const { value: queues } = useFollowed("names of queues in " + vhost, () => api.queues(vhost, FIRST), 0);
+  const { value: exchanges } = usePolled("names of exchanges in " + vhost, () => api.exchanges(vhost, FIRST_PAGE), 0);
+  const { value: queues } = usePolled("names of queues in " + vhost, () => api.queues(vhost, FIRST_PAGE), 0);
   const names = (page: Page<{ name: string }> | null) => (page?.items ?? []).map((each) => each.name).filter((each) => each !== "");
   return (
     <Dialog title="New binding" action="Bind" close={close} run={run}>
       {of.source === undefined ? (
-        <Field label="Source exchange" name="source" required offers={names(exchanges)} />
+        <Field label="Source exchange" name="source" required suggestions={names(exchanges)} />
       ) : (
         <p>
           Source: exchange <Text value={of.source} />
@@ -159,7 +159,7 @@ function Bind({ vhost, of, tell, close }: { vhost: string; of: Partial<Binding>;
       {of.destination === undefined ? (
         <div class="pairs">
           <Choice label="Destination type" name="kind" value="queue" choices={{ queue: "queue", exchange: "exchange" }} />
-          <Field label="Destination" name="destination" required offers={names(queues)} />
+          <Field label="Destination" name="destination" required suggestions={names(queues)} />
         </div>
       ) : (
         <p>

@@ -1,24 +1,24 @@
-import { link, linkBack } from "./address";
-import { api, type ClientSession as ASession } from "./api";
-import { count, counted, span } from "./format";
-import { useFollowed } from "./followed";
-import { Heading, Pager, partOf, usePart } from "./pages";
-import { Search, walkRows } from "./search";
+import { link, linkBack } from "./hash-router";
+import { api, type ClientSession as SessionInfo } from "./api";
+import { count, pluralize, span } from "./format";
+import { usePolled } from "./polling";
+import { SortableHeading, Pager, pageOf, useListControls } from "./paging";
+import { Search, onRowKeyDown } from "./search";
 import { Text } from "./text";
 
-const EVERY_MS = 2_000;
+const POLL_INTERVAL_MS = 2_000;
 
 /** Lists the client sessions of all nodes. */
 export function ClientSessions() {
-  const list = usePart("id");
-  const { value, problem } = useFollowed("client sessions", api.clientSessions, 0, EVERY_MS);
+  const list = useListControls("id");
+  const { value, problem } = usePolled("client sessions", api.clientSessions, 0, POLL_INTERVAL_MS);
   if (problem !== "") {
     return <p class="panel notice">{problem}</p>;
   }
   if (value === null) {
     return null;
   }
-  const page = partOf(value.items, list.part, (each) => [each.id, each.client], {
+  const page = pageOf(value.items, list.part, (each) => [each.id, each.client], {
     id: (each) => each.id,
     client: (each) => each.client,
     timeout: (each) => each.timeoutMs,
@@ -29,7 +29,7 @@ export function ClientSessions() {
     <>
       <div class="title">
         <p>
-          {counted(value.total, "session")}
+          {pluralize(value.total, "session")}
           {value.total > value.items.length && `, showing the first ${count(value.items.length)}`}
         </p>
         <Search label="Find a session or client" value={list.part.name} onInput={list.find} />
@@ -39,12 +39,12 @@ export function ClientSessions() {
       ) : (
         <>
           <div class="panel scroll">
-            <table class="stacks" onKeyDown={walkRows}>
+            <table class="stacks" onKeyDown={onRowKeyDown}>
               <thead>
                 <tr>
-                  <Heading list={list} by="id">Session</Heading>
-                  <Heading list={list} by="client">Client</Heading>
-                  <Heading list={list} by="timeout" number>Timeout</Heading>
+                  <SortableHeading list={list} by="id">Session</SortableHeading>
+                  <SortableHeading list={list} by="client">Client</SortableHeading>
+                  <SortableHeading list={list} by="timeout" number>Timeout</SortableHeading>
                 </tr>
               </thead>
               <tbody>
@@ -64,27 +64,27 @@ export function ClientSessions() {
               </tbody>
             </table>
           </div>
-          <Pager page={page} turn={list.turn} />
+          <Pager page={page} goToPage={list.goToPage} />
         </>
       )}
     </>
   );
 }
 
-function Client({ session }: { session: ASession }) {
+function Client({ session }: { session: SessionInfo }) {
   return session.client === "" ? <span class="faint">not connected to this node</span> : <Text value={session.client} />;
 }
 
 /** Shows a session with its ephemeral znodes and watches. */
 export function ClientSession({ id }: { id: string }) {
-  const { value: session, gone, problem } = useFollowed("client session " + id, () => api.clientSession(id), 0, EVERY_MS);
+  const { value: session, notFound, problem } = usePolled("client session " + id, () => api.clientSession(id), 0, POLL_INTERVAL_MS);
   return (
     <>
       <a class="up" href={linkBack("coordination", "sessions")}>
         All sessions
       </a>
       <h2>Session {id}</h2>
-      {gone ? (
+      {notFound ? (
         <p class="panel notice">This session has ended. Its ephemeral znodes were deleted and its locks released.</p>
       ) : problem !== "" ? (
         <p class="panel notice">{problem}</p>

@@ -1,26 +1,26 @@
 import { useState } from "preact/hooks";
-import { link, linkBack } from "./address";
-import { api, type Channel, type Connection as AConnection, type OneConnection } from "./api";
+import { link, linkBack } from "./hash-router";
+import { api, type Channel, type Connection as ConnectionInfo, type ConnectionDetails } from "./api";
 import { Dialog } from "./dialog";
-import { ago, bytes, count, counted, moment } from "./format";
-import { useFollowed } from "./followed";
+import { ago, bytes, count, pluralize, dateTime } from "./format";
+import { usePolled } from "./polling";
 import { live, useLive } from "./live";
-import { Heading, Pager, usePart, useTop } from "./pages";
-import { Search, walkRows } from "./search";
+import { SortableHeading, Pager, useListControls, useScrollToTop } from "./paging";
+import { Search, onRowKeyDown } from "./search";
 import { FieldTable, Text } from "./text";
 
-const EVERY_MS = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 const KINDS: Record<string, string> = { running: "ok", blocked: "warn" };
 
 /** Lists the connections of all nodes. */
 export function Connections() {
-  const list = usePart("connectedAtMs");
-  const { value: page, problem } = useFollowed("connections " + JSON.stringify(list.part), () => api.connections(list.part), 0, EVERY_MS);
+  const list = useListControls("connectedAtMs");
+  const { value: page, problem } = usePolled("connections " + JSON.stringify(list.part), () => api.connections(list.part), 0, POLL_INTERVAL_MS);
   return (
     <>
       <div class="title">
         <h1>Connections</h1>
-        {page !== null && <p>{counted(page.total, "connection")}</p>}
+        {page !== null && <p>{pluralize(page.total, "connection")}</p>}
         <Search label="Find a client, user or address" value={list.part.name} onInput={list.find} />
       </div>
       {problem !== "" ? (
@@ -32,17 +32,17 @@ export function Connections() {
       ) : (
         <>
           <div class="panel scroll">
-            <table class="stacks" onKeyDown={walkRows}>
+            <table class="stacks" onKeyDown={onRowKeyDown}>
               <thead>
                 <tr>
-                  <Heading list={list} by="name">Client</Heading>
-                  <Heading list={list} by="user">User</Heading>
+                  <SortableHeading list={list} by="name">Client</SortableHeading>
+                  <SortableHeading list={list} by="user">User</SortableHeading>
                   <th scope="col">Virtual host</th>
                   <th scope="col">State</th>
-                  <Heading list={list} by="channels" number>Channels</Heading>
+                  <SortableHeading list={list} by="channels" number>Channels</SortableHeading>
                   <th scope="col" class="number">From client</th>
                   <th scope="col" class="number">To client</th>
-                  <Heading list={list} by="connectedAtMs" number>Age</Heading>
+                  <SortableHeading list={list} by="connectedAtMs" number>Age</SortableHeading>
                 </tr>
               </thead>
               <tbody>
@@ -52,7 +52,7 @@ export function Connections() {
               </tbody>
             </table>
           </div>
-          <Pager page={page} turn={list.turn} />
+          <Pager page={page} goToPage={list.goToPage} />
         </>
       )}
     </>
@@ -63,7 +63,7 @@ function State({ state }: { state: string }) {
   return <span class={`status ${KINDS[state] ?? "off"}`}>{state}</span>;
 }
 
-function Row({ connection }: { connection: AConnection }) {
+function Row({ connection }: { connection: ConnectionInfo }) {
   return (
     <tr>
       <th scope="row" class="name">
@@ -94,12 +94,12 @@ function Row({ connection }: { connection: AConnection }) {
 
 /** Shows a connection with its client properties, channels and consumers. */
 export function Connection({ id }: { id: string }) {
-  useTop();
+  useScrollToTop();
   useLive();
-  const { value: connection, gone } = useFollowed("connection " + id, () => api.connection(id), 0, EVERY_MS);
+  const { value: connection, notFound } = usePolled("connection " + id, () => api.connection(id), 0, POLL_INTERVAL_MS);
   /** The channel to close, or 0 for the whole connection. */
   const [closing, setClosing] = useState<number | null>(null);
-  const may = live.mayChange && !gone;
+  const canWrite = live.canWrite && !notFound;
   return (
     <>
       <a class="up" href={linkBack("connections")}>
@@ -107,12 +107,12 @@ export function Connection({ id }: { id: string }) {
       </a>
       <div class="title">
         <h1>{connection === null ? "Connection" : <Text value={connection.client || connection.name} />}</h1>
-        {connection !== null && !gone && (
+        {connection !== null && !notFound && (
           <p>
             <State state={connection.state} />
           </p>
         )}
-        {connection !== null && may && (
+        {connection !== null && canWrite && (
           <div class="buttons">
             <button type="button" class="danger" onClick={() => setClosing(0)}>
               Close connection…
@@ -120,7 +120,7 @@ export function Connection({ id }: { id: string }) {
           </div>
         )}
       </div>
-      {gone ? (
+      {notFound ? (
         <p class="panel notice">This connection is closed.</p>
       ) : (
         connection !== null && (
@@ -144,7 +144,7 @@ export function Connection({ id }: { id: string }) {
                       <th scope="col" class="number">Unconfirmed</th>
                       <th scope="col" class="number">Published</th>
                       <th scope="col" class="number">Delivered</th>
-                      {may && <th scope="col">{""}</th>}
+                      {canWrite && <th scope="col">{""}</th>}
                     </tr>
                   </thead>
                   <tbody>
@@ -153,7 +153,7 @@ export function Connection({ id }: { id: string }) {
                         key={each.number}
                         vhost={connection.vhost}
                         channel={each}
-                        close={may ? () => setClosing(each.number) : null}
+                        close={canWrite ? () => setClosing(each.number) : null}
                       />
                     ))}
                   </tbody>
@@ -179,7 +179,7 @@ export function Connection({ id }: { id: string }) {
         >
           <p>
             {closing === 0
-              ? `${counted(connection.channels, "channel")} will be closed with the connection`
+              ? `${pluralize(connection.channels, "channel")} will be closed with the connection`
               : "The connection stays open. The channel's consumers will be cancelled"}
             , and unacked messages will be requeued. Many
             clients {closing === 0 ? "reconnect" : "reopen the channel"} automatically.
@@ -190,14 +190,14 @@ export function Connection({ id }: { id: string }) {
   );
 }
 
-function Details({ connection }: { connection: OneConnection }) {
+function Details({ connection }: { connection: ConnectionDetails }) {
   return (
     <dl class="panel details connection">
       <Detail name="Address" value={connection.name} />
       {connection.node !== "" && <Detail name="Node" value={connection.node} />}
       <Detail name="User" value={connection.user} />
       <Detail name="Virtual host" value={connection.vhost} />
-      <Detail name="Connected" value={`${moment(connection.connectedAtMs)}, ${ago(Date.now() - connection.connectedAtMs)}`} />
+      <Detail name="Connected" value={`${dateTime(connection.connectedAtMs)}, ${ago(Date.now() - connection.connectedAtMs)}`} />
       <Detail name="Protocol" value={connection.protocol + (connection.tls ? " over TLS" : "")} />
       <Detail name="Auth mechanism" value={connection.authMechanism} />
       <Detail name="Heartbeat" value={connection.heartbeatSeconds === 0 ? "none" : `every ${connection.heartbeatSeconds} s`} />

@@ -1,12 +1,12 @@
-import { link } from "./address";
-import { api, type Holding, type Lock } from "./api";
+import { link } from "./hash-router";
+import { api, type LockHolder, type Lock } from "./api";
 import { ClientSession, ClientSessions } from "./client-sessions";
-import { count, counted } from "./format";
-import { useFollowed } from "./followed";
+import { count, pluralize } from "./format";
+import { usePolled } from "./polling";
 import { Text } from "./text";
 import { Znodes } from "./znodes";
 
-const EVERY_MS = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 const TABS = { znodes: "Znodes", sessions: "Sessions", locks: "Locks" };
 
 /** Shows znodes, sessions and locks. */
@@ -40,7 +40,7 @@ export function Coordination({ names }: { names: string[] }) {
 
 /** Lists locks with their holders and waiters. */
 function Locks() {
-  const { value: locks, problem } = useFollowed("locks", api.locks, 0, EVERY_MS);
+  const { value: locks, problem } = usePolled("locks", api.locks, 0, POLL_INTERVAL_MS);
   if (problem !== "") {
     return <p class="panel notice">{problem}</p>;
   }
@@ -81,9 +81,9 @@ function Row({ lock }: { lock: Lock }) {
       <td class="name" data-label="held by">
         {lock.held.length === 0 && <span class="faint">none</span>}
         {lock.held.slice(0, SHOWN).map((each, at) => (
-          <Holder key={at} holding={each} />
+          <Holder key={at} lockHolder={each} />
         ))}
-        {lock.held.length > SHOWN && <div class="faint">and {counted(lock.held.length - SHOWN, "other")}</div>}
+        {lock.held.length > SHOWN && <div class="faint">and {pluralize(lock.held.length - SHOWN, "other")}</div>}
       </td>
       <td class="number" data-label="fencing token">{lock.held.length === 0 ? "–" : count(Math.max(...lock.held.map((each) => each.token)))}</td>
       <td class="number" data-label="waiters">{count(lock.waiting.length)}</td>
@@ -91,13 +91,13 @@ function Row({ lock }: { lock: Lock }) {
   );
 }
 
-function Holder({ holding }: { holding: Holding }) {
+function Holder({ lockHolder }: { lockHolder: LockHolder }) {
   return (
     <div>
-      <a href={link("coordination", "sessions", holding.session)}>{holding.session}</a>{" "}
-      {holding.data !== "" && (
+      <a href={link("coordination", "sessions", lockHolder.session)}>{lockHolder.session}</a>{" "}
+      {lockHolder.data !== "" && (
         <span class="faint">
-          <Text value={holding.data} max={100} />
+          <Text value={lockHolder.data} max={100} />
         </span>
       )}
     </div>

@@ -1,14 +1,14 @@
 import { useState } from "preact/hooks";
-import { api, type Loaded } from "./api";
-import { Dialog, sentence } from "./dialog";
-import { bytes, count, counted } from "./format";
+import { api, type ImportResult } from "./api";
+import { Dialog, errorMessage } from "./dialog";
+import { bytes, count, pluralize } from "./format";
 import { live } from "./live";
 import { Text } from "./text";
 
 /** Exports and imports users and topology as a RabbitMQ definitions file. */
 export function Definitions() {
   const [file, setFile] = useState<File | null>(null);
-  const [loaded, setLoaded] = useState<Loaded | null>(null);
+  const [loaded, setLoaded] = useState<ImportResult | null>(null);
   const [problem, setProblem] = useState("");
   const save = async () => {
     try {
@@ -21,7 +21,7 @@ export function Definitions() {
       URL.revokeObjectURL(address);
       setProblem("");
     } catch (failure) {
-      setProblem(sentence(failure));
+      setProblem(errorMessage(failure));
     }
   };
   return (
@@ -63,7 +63,7 @@ export function Definitions() {
           </label>
         </section>
       </div>
-      {loaded !== null && <Came loaded={loaded} />}
+      {loaded !== null && <ImportSummary loaded={loaded} />}
       {file !== null && (
         <Dialog
           title="Import definitions"
@@ -84,19 +84,19 @@ export function Definitions() {
   );
 }
 
-function Came({ loaded: { items, leftOut, refused } }: { loaded: Loaded }) {
+function ImportSummary({ loaded: { items, leftOut, refused } }: { loaded: ImportResult }) {
   return (
     <section class="came" role="status" aria-label="Import result">
       <h2>
-        {count(items - refused.length)} of {counted(items, "item")} imported
+        {count(items - refused.length)} of {pluralize(items, "item")} imported
       </h2>
-      <Sentences title="Rejected" of={refused} />
-      <Sentences title="Skipped: no equivalent in Mainstay" of={leftOut} />
+      <MessageList title="Rejected" of={refused} />
+      <MessageList title="Skipped: no equivalent in Mainstay" of={leftOut} />
     </section>
   );
 }
 
-function Sentences({ title, of }: { title: string; of: string[] }) {
+function MessageList({ title, of }: { title: string; of: string[] }) {
   return of.length === 0 ? null : (
     <div class="panel notice">
       <strong>{title}</strong>

@@ -1,14 +1,14 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { Refusal } from "./api";
-import { withoutPolling } from "./followed";
+import { ApiError } from "./api";
+import { withoutPolling } from "./polling";
 
-export function sentence(failure: unknown): string {
-  if (failure instanceof Refusal) {
+export function errorMessage(failure: unknown): string {
+  if (failure instanceof ApiError) {
     return failure.message;
   }
-  const isLate = failure instanceof DOMException && failure.name === "TimeoutError";
-  return isLate ? "The request timed out. Check whether it took effect." : "The node is not responding.";
+  const isTimeout = failure instanceof DOMException && failure.name === "TimeoutError";
+  return isTimeout ? "The request timed out. Check whether it took effect." : "The node is not responding.";
 }
 
 interface Props {
@@ -39,7 +39,7 @@ export function Dialog({ title, action, danger = false, disabled = false, childr
       await withoutPolling(() => run(fields));
       close();
     } catch (failure) {
-      setProblem(sentence(failure));
+      setProblem(errorMessage(failure));
       setBusy(false);
     }
   };

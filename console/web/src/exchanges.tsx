@@ -1,84 +1,84 @@
 import { useState } from "preact/hooks";
-import { link, linkBack } from "./address";
-import { api, type Binding, type Exchange as OneExchange, type Page } from "./api";
+import { link, linkBack } from "./hash-router";
+import { api, type Binding, type Exchange as ExchangeInfo, type Page } from "./api";
 import { Bindings } from "./bindings";
 import { Dialog } from "./dialog";
-import { Check, Choice, Field, textOf, typedLines } from "./forms";
-import { count, counted } from "./format";
-import { useFollowed } from "./followed";
+import { Check, Choice, Field, textOf, parseTypedLines } from "./forms";
+import { count, pluralize } from "./format";
+import { usePolled } from "./polling";
 import { live, useLive } from "./live";
-import { FIRST, Heading, Pager, usePart, useTop, Vhosts } from "./pages";
-import { Picture, type Way } from "./picture";
+import { FIRST_PAGE, SortableHeading, Pager, useListControls, useScrollToTop, VhostSelector } from "./paging";
+import { Topology, type Link } from "./topology";
 import { Publish } from "./publish";
-import { Search, walkRows } from "./search";
-import { FieldTable, plain, Text } from "./text";
-import { Told } from "./told";
+import { Search, onRowKeyDown } from "./search";
+import { FieldTable, plainText, Text } from "./text";
+import { StatusMessage } from "./status-message";
 
-const EVERY_MS = 2_000;
+const POLL_INTERVAL_MS = 2_000;
 
 /** Lists the exchanges of a virtual host, with a diagram of their bindings. */
 export function Exchanges({ vhost }: { vhost: string }) {
-  const list = usePart("name");
-  const { value: page, gone, problem } = useFollowed(
+  const list = useListControls("name");
+  const { value: page, notFound, problem } = usePolled(
     "exchanges " + JSON.stringify([vhost, list.part]),
     () => api.exchanges(vhost, list.part),
     0,
-    EVERY_MS,
+    POLL_INTERVAL_MS,
   );
-  const wanted = list.part.name;
+  const filter = list.part.name;
   useLive();
-  const [asked, setAsked] = useState(false);
-  const [told, setTold] = useState("");
-  const { value: bindings } = useFollowed(
-    "bindings " + JSON.stringify([vhost, wanted]),
-    () => api.bindings(vhost, { ...FIRST, name: wanted }),
+  const [openDialog, setOpenDialog] = useState(false);
+  const [statusText, setStatusText] = useState("");
+  const { value: bindings } = usePolled(
+    "bindings " + JSON.stringify([vhost, filter]),
+    () => api.bindings(vhost, { ...FIRST_PAGE, name: filter }),
     0,
-    EVERY_MS,
+    POLL_INTERVAL_MS,
   );
-  const ways = [...(bindings?.items ?? []), ...alternates(page?.items ?? [])];
+  const links = [...(bindings?.items ?? []), ...alternates(page?.items ?? [])];
   return (
     <>
       <div class="title">
         <h1>Exchanges</h1>
         {page !== null && bindings !== null && (
           <p>
-            {counted(page.found, "exchange")}, {counted(bindings.found, "binding")}
+            {pluralize(page.found, "exchange")}, {pluralize(bindings.found, "binding")}
           </p>
         )}
-        <Vhosts page={["exchanges"]} vhost={vhost} />
-        <Search label="Find an exchange or binding" value={wanted} onInput={list.find} />
-        {live.mayChange && !gone && (
-          <button type="button" onClick={() => setAsked(true)}>
+        <VhostSelector page={["exchanges"]} vhost={vhost} />
+        <Search label="Find an exchange or binding" value={filter} onInput={list.find} />
+        {live.canWrite && !notFound && (
+          <button type="button" onClick={() => setOpenDialog(true)}>
             New exchange…
           </button>
         )}
       </div>
-      {asked && <NewExchange vhost={vhost} tell={setTold} close={() => setAsked(false)} />}
-      <Told text={told} />
+      {openDialog && <NewExchange vhost={vhost} onResult={setStatusText} close={() => setOpenDialog(false)} />}
+      <StatusMessage text={statusText} />
       {problem !== "" && <p class="panel notice">{problem}</p>}
-      {gone && <p class="panel notice">This virtual host does not exist.</p>}
+      {notFound && <p class="panel notice">This virtual host does not exist.</p>}
       {bindings !== null &&
-        !gone &&
-        (ways.length === 0 ? (
+        !notFound &&
+        (links.length === 0 ? (
           <p class="panel notice">
-            {wanted === ""
+            {filter === ""
               ? "No bindings yet. An unbound queue receives messages only through the default exchange, by queue name."
               : "No binding's exchange, routing key or queue matches the search."}
           </p>
         ) : (
           <>
-            <Picture vhost={vhost} ways={ways} />
-            <More bindings={bindings} />
+            <Topology vhost={vhost} links={links} />
+            <TruncationNote bindings={bindings} />
           </>
         ))}
-      {page !== null && !gone && (
+      {page !== null && !notFound && (
         <div class="list">
           <div class="panel scroll">
-            <table class="stacks" onKeyDown={walkRows}>
+            <table class="stacks" onKeyDown={onRowKeyDown}>
               <thead>
                 <tr>
-                  <Heading list={list} by="name">Exchange</Heading>
-                  <Heading list={list} by="type">Type</Heading>
+                  <SortableHeading list={list} by="name">Exchange</SortableHeading>
+                  <SortableHeading list={list} by="type">Type</SortableHeading>
                   <th scope="col">Alternate exchange</th>
                   <th scope="col">Policy</th>
                 </tr>
@@ -90,20 +90,20 @@ export function Exchanges({ vhost }: { vhost: string }) {
               </tbody>
             </table>
           </div>
-          <Pager page={page} turn={list.turn} />
+          <Pager page={page} goToPage={list.goToPage} />
         </div>
       )}
     </>
   );
 }
 
-function alternates(exchanges: OneExchange[]): Way[] {
+function alternates(exchanges: ExchangeInfo[]): Link[] {
   return exchanges
     .filter((each) => each.alternate !== "")
     .map((each) => ({ source: each.name, destination: each.alternate, toExchange: true, routingKey: "", alternate: true }));
 }
 
-function More({ bindings }: { bindings: Page<Binding> }) {
+function TruncationNote({ bindings }: { bindings: Page<Binding> }) {
   return bindings.found > bindings.items.length ? (
     <p class="faint">
       Showing the first {count(bindings.items.length)} of {count(bindings.found)} bindings. Search or select an exchange to see others.
@@ -111,7 +111,7 @@ function More({ bindings }: { bindings: Page<Binding> }) {
   ) : null;
 }
 
-function Row({ exchange }: { exchange: OneExchange }) {
+function Row({ exchange }: { exchange: ExchangeInfo }) {
   return (
     <tr>
       <th scope="row" class="name">
@@ -135,7 +135,7 @@ function Row({ exchange }: { exchange: OneExchange }) {
   );
 }
 
-function Tags({ exchange }: { exchange: OneExchange }) {
+function Tags({ exchange }: { exchange: ExchangeInfo }) {
   return (
     <>
       {!exchange.durable && <span class="tag">not durable</span>}
@@ -147,16 +147,16 @@ function Tags({ exchange }: { exchange: OneExchange }) {
 
 /** Shows an exchange with its incoming and outgoing bindings. */
 export function Exchange({ vhost, name }: { vhost: string; name: string }) {
-  useTop();
+  useScrollToTop();
   useLive();
-  const { value: exchange, gone } = useFollowed(`exchange ${vhost}/${name}`, () => api.exchange(vhost, name), 0, EVERY_MS);
-  const { value: from } = useFollowed(`from ${vhost}/${name}`, () => api.bindingsFrom(vhost, name, FIRST), 0, EVERY_MS);
-  const { value: to } = useFollowed(`to ${vhost}/${name}`, () => api.bindingsTo(vhost, name, true, FIRST), 0, EVERY_MS);
-  const [asked, setAsked] = useState<"" | "publish" | "delete">("");
-  const [told, setTold] = useState("");
-  const close = () => setAsked("");
+  const { value: exchange, notFound } = usePolled(`exchange ${vhost}/${name}`, () => api.exchange(vhost, name), 0, POLL_INTERVAL_MS);
+  const { value: from } = usePolled(`from ${vhost}/${name}`, () => api.bindingsFrom(vhost, name, FIRST_PAGE), 0, POLL_INTERVAL_MS);
+  const { value: to } = usePolled(`to ${vhost}/${name}`, () => api.bindingsTo(vhost, name, true, FIRST_PAGE), 0, POLL_INTERVAL_MS);
+  const [openDialog, setOpenDialog] = useState<"" | "publish" | "delete">("");
+  const [statusText, setStatusText] = useState("");
+  const close = () => setOpenDialog("");
   const mayDelete = !name.startsWith("amq.");
-  const ways = [...(to?.items ?? []), ...(from?.items ?? []), ...(exchange === null ? [] : alternates([exchange]))];
+  const links = [...(to?.items ?? []), ...(from?.items ?? []), ...(exchange === null ? [] : alternates([exchange]))];
   return (
     <>
       <a class="up" href={linkBack("exchanges", vhost)}>
@@ -172,27 +172,27 @@ export function Exchange({ vhost, name }: { vhost: string; name: string }) {
             <Tags exchange={exchange} />
           </p>
         )}
-        {exchange !== null && !gone && live.mayChange && (
+        {exchange !== null && !notFound && live.canWrite && (
           <div class="buttons">
             {!exchange.internal && (
-              <button type="button" onClick={() => setAsked("publish")}>
+              <button type="button" onClick={() => setOpenDialog("publish")}>
                 Publish…
               </button>
             )}
             {mayDelete && (
-              <button type="button" class="danger" onClick={() => setAsked("delete")}>
+              <button type="button" class="danger" onClick={() => setOpenDialog("delete")}>
                 Delete…
               </button>
             )}
           </div>
         )}
       </div>
-      <Told text={told} />
-      {gone ? (
+      <StatusMessage text={statusText} />
+      {notFound ? (
         <p class="panel notice">This exchange does not exist.</p>
       ) : (
         <>
-          {ways.length > 0 && <Picture vhost={vhost} ways={ways} focus={name} />}
+          {links.length > 0 && <Topology vhost={vhost} links={links} focus={name} />}
           {from !== null && (
             <Bindings
               vhost={vhost}
@@ -200,12 +200,12 @@ export function Exchange({ vhost, name }: { vhost: string; name: string }) {
               none="No bindings. Messages published to this exchange are dropped or returned."
               bindings={from}
               other="destination"
-              tell={setTold}
+              onResult={setStatusText}
               bind={{ source: name }}
             />
           )}
           {to !== null && to.items.length > 0 && (
-            <Bindings vhost={vhost} title="Incoming bindings" none="" bindings={to} other="source" tell={setTold} />
+            <Bindings vhost={vhost} title="Incoming bindings" none="" bindings={to} other="source" onResult={setStatusText} />
           )}
           {exchange !== null && Object.keys(exchange.arguments).length > 0 && (
             <section aria-label="Arguments">
@@ -217,8 +217,8 @@ export function Exchange({ vhost, name }: { vhost: string; name: string }) {
           )}
         </>
       )}
-      {asked === "publish" && <Publish vhost={vhost} exchange={name} tell={setTold} close={close} />}
-      {asked === "delete" && (
+      {openDialog === "publish" && <Publish vhost={vhost} exchange={name} onResult={setStatusText} close={close} />}
+      {openDialog === "delete" && (
         <Dialog
           title="Delete exchange"
           action="Delete"
@@ -248,7 +248,7 @@ const TYPES = {
   "x-delayed-message": "delayed: after x-delay milliseconds",
 };
 
-function NewExchange({ vhost, tell, close }: { vhost: string; tell: (what: string) => void; close: () => void }) {
+function NewExchange({ vhost, onResult, close }: { vhost: string; onResult: (what: string) => void; close: () => void }) {
   const [type, setType] = useState("topic");
   const run = async (fields: FormData) => {
     const name = textOf(fields, "name");
@@ -261,11 +261,11 @@ function NewExchange({ vhost, tell, close }: { vhost: string; tell: (what: strin
       arguments: {
         ...(type === "x-delayed-message" ? { "x-delayed-type": "topic" } : {}),
         ...(alternate === "" ? {} : { "alternate-exchange": alternate }),
-        ...typedLines(textOf(fields, "arguments")),
+        ...parseTypedLines(textOf(fields, "arguments")),
       },
     });
     if (changed === false) {
-      tell(`The exchange ${plain(name)} already exists with these settings.`);
+      onResult(`The exchange ${plainText(name)} already exists with these settings.`);
     } else {
       location.hash = link("exchanges", vhost, name);
     }

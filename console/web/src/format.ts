@@ -4,7 +4,7 @@ export function count(n: number): string {
   return whole.format(n);
 }
 
-export function counted(n: number, one: string, many = one + "s"): string {
+export function pluralize(n: number, one: string, many = one + "s"): string {
   return `${count(n)} ${n === 1 ? one : many}`;
 }
 
@@ -25,13 +25,13 @@ export function mark(n: number): string {
 
 const UNITS = ["B", "KiB", "MiB", "GiB", "TiB"];
 
-export function bytes(n: number, form = figure): string {
+export function bytes(n: number, formatter = figure): string {
   let unit = 0;
   while (n >= 1024 && unit < UNITS.length - 1) {
     n /= 1024;
     unit++;
   }
-  return `${unit === 0 ? count(n) : form(n)} ${UNITS[unit]}`;
+  return `${unit === 0 ? count(n) : formatter(n)} ${UNITS[unit]}`;
 }
 
 /**
@@ -70,6 +70,6 @@ export function timeOfDay(ms: number): string {
   return clock.format(ms);
 }
 
-export function moment(ms: number): string {
+export function dateTime(ms: number): string {
   return dateAndClock.format(ms);
 }

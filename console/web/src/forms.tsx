@@ -14,12 +14,12 @@ interface FieldProps {
   /** The number of lines. More than one renders a text area. */
   rows?: number;
   /** Suggested values. Other values are accepted too. */
-  offers?: string[];
+  suggestions?: string[];
   note?: ComponentChildren;
 }
 
 /** A labelled, uncontrolled input. Its value is read from the form on submit. */
-export function Field({ label, name, value = "", type = "text", required = false, placeholder, min, max, rows = 1, offers, note }: FieldProps) {
+export function Field({ label, name, value = "", type = "text", required = false, placeholder, min, max, rows = 1, suggestions, note }: FieldProps) {
   const common = { name, required, placeholder, spellcheck: false, defaultValue: String(value) } as const;
   return (
     <label>
@@ -34,12 +34,12 @@ export function Field({ label, name, value = "", type = "text", required = false
           min={min}
           max={max}
           autocomplete={type === "password" ? "new-password" : "off"}
-          list={offers === undefined ? undefined : name + "-offers"}
+          list={suggestions === undefined ? undefined : name + "-offers"}
         />
       )}
-      {offers !== undefined && (
+      {suggestions !== undefined && (
         <datalist id={name + "-offers"}>
-          {offers.map((each) => (
+          {suggestions.map((each) => (
             <option key={each} value={each} />
           ))}
         </datalist>
@@ -100,7 +100,7 @@ export function textOf(fields: FormData, name: string): string {
  * Parses one `name=value` per line. Integers, booleans and JSON keep their type; all other values
  * are strings.
  */
-export function typedLines(lines: string): Fields {
+export function parseTypedLines(lines: string): Fields {
   const fields: Fields = {};
   for (const line of lines.split("\n")) {
     const at = line.indexOf("=");
@@ -127,7 +127,7 @@ function typed(text: string): unknown {
   return /^-?[0-9]{1,15}$/.test(text) && Number.isSafeInteger(number) ? number : text;
 }
 
-/** Formats fields so that `typedLines` parses them to the same values. */
+/** Formats fields so that `parseTypedLines` parses them to the same values. */
 export function linesOf(fields: Fields): string {
   return Object.entries(fields)
     .map(([name, value]) => `${name}=${typeof value === "string" && typed(value) === value ? value : JSON.stringify(value)}`)
@@ -177,7 +177,7 @@ export function Settings({ of }: { of: Fields }) {
 }
 
 export function settingsOf(fields: FormData): Fields {
-  const settings = typedLines(textOf(fields, "others"));
+  const settings = parseTypedLines(textOf(fields, "others"));
   for (const name of Object.keys(SETTINGS)) {
     const text = textOf(fields, name);
     if (text !== "") {

@@ -1,15 +1,15 @@
 import type { ComponentChildren } from "preact";
-import { link, linkAs } from "./address";
+import { link, linkWithParams } from "./hash-router";
 import type { Event, Overview, Problem, Protection } from "./api";
-import { count, counted, moment, timeOfDay } from "./format";
+import { count, pluralize, dateTime, timeOfDay } from "./format";
 import { useLive } from "./live";
-import { heldScopes, HeldEvictions, ProtectionOff } from "./notices";
-import { DEFAULT_VHOST } from "./pages";
+import { protectedScopes, SuspendedEvictions, ProtectionOff } from "./banners";
+import { DEFAULT_VHOST } from "./paging";
 import { Text } from "./text";
 
 /** The code of a problem that the console shows in more detail than the node's message. */
-const HELD = "evictions-held";
-const LATELY = 3;
+const EVICTIONS_SUSPENDED = "evictions-held";
+const EXPANDED_EVENTS = 3;
 
 /** Shows the node's health, with advice for each problem. */
 export function Health({ overview, protection }: { overview: Overview; protection: Protection }) {
@@ -59,13 +59,13 @@ interface Finding {
 
 function findings({ health, registry }: Overview, protection: Protection): Finding[] {
   const found: Finding[] = health.problems
-    .filter((each) => each.code !== HELD)
-    .map((each, at) => ({ key: each.code + at, bad: each.code !== "certificate-ends", content: <OneProblem problem={each} /> }));
+    .filter((each) => each.code !== EVICTIONS_SUSPENDED)
+    .map((each, at) => ({ key: each.code + at, bad: each.code !== "certificate-ends", content: <ProblemDetails problem={each} /> }));
   if (health.state === "NOT_SERVING" && found.length === 0) {
     found.push({ key: "starting", bad: true, content: <p>The node is starting and does not serve clients yet.</p> });
   }
-  if (heldScopes(protection).length > 0) {
-    found.push({ key: HELD, bad: false, content: <HeldEvictions protection={protection} /> });
+  if (protectedScopes(protection).length > 0) {
+    found.push({ key: EVICTIONS_SUSPENDED, bad: false, content: <SuspendedEvictions protection={protection} /> });
   }
   if (!protection.enabled) {
     found.push({ key: "off", bad: false, content: <ProtectionOff /> });
@@ -77,8 +77,8 @@ function findings({ health, registry }: Overview, protection: Protection): Findi
       bad: false,
       content: (
         <p>
-          <strong>{counted(down, "instance")} {down === 1 ? "reports" : "report"} the status DOWN.</strong>{" "}
-          Check {down === 1 ? "its" : "their"} logs: <a href={linkAs({ sort: "away", reverse: "true" }, "registry")}>services with instances that are not up</a>
+          <strong>{pluralize(down, "instance")} {down === 1 ? "reports" : "report"} the status DOWN.</strong>{" "}
+          Check {down === 1 ? "its" : "their"} logs: <a href={linkWithParams({ sort: "away", reverse: "true" }, "registry")}>services with instances that are not up</a>
         </p>
       ),
     });
@@ -87,16 +87,16 @@ function findings({ health, registry }: Overview, protection: Protection): Findi
 }
 
 /** A link to the relevant page for each problem code. */
-const WAYS: Record<string, [text: string, address: string]> = {
-  "disk-low": ["Largest queues", linkAs({ sort: "bytes", reverse: "true" }, "queues", DEFAULT_VHOST)],
+const PROBLEM_LINKS: Record<string, [text: string, address: string]> = {
+  "disk-low": ["Largest queues", linkWithParams({ sort: "bytes", reverse: "true" }, "queues", DEFAULT_VHOST)],
   "node-away": ["All nodes", link("nodes")],
   "node-impaired": ["All nodes", link("nodes")],
   "no-majority": ["All nodes", link("nodes")],
-  "memory-low": ["Queues with the most unacked messages", linkAs({ sort: "unacked", reverse: "true" }, "queues", DEFAULT_VHOST)],
+  "memory-low": ["Queues with the most unacked messages", linkWithParams({ sort: "unacked", reverse: "true" }, "queues", DEFAULT_VHOST)],
 };
 
-function OneProblem({ problem: { code, problem, advice } }: { problem: Problem }) {
-  const way = WAYS[code];
+function ProblemDetails({ problem: { code, problem, advice } }: { problem: Problem }) {
+  const related = PROBLEM_LINKS[code];
   return (
     <>
       <p>
@@ -106,7 +106,7 @@ function OneProblem({ problem: { code, problem, advice } }: { problem: Problem }
         </strong>
       </p>
       <p>
-        <Text value={advice} /> {way !== undefined && <a href={way[1]}>{way[0]}</a>}
+        <Text value={advice} /> {related !== undefined && <a href={related[1]}>{related[0]}</a>}
       </p>
     </>
   );
@@ -114,12 +114,12 @@ function OneProblem({ problem: { code, problem, advice } }: { problem: Problem }
 
 function summary({ registry, messaging }: Overview): string {
   const up = registry.statuses.UP ?? 0;
-  const all = up === registry.instances ? counted(up, "instance") : `${count(up)} of ${counted(registry.instances, "instance")}`;
-  return messaging.hidden ? `${all} up.` : `${all} up, ${counted(messaging.ready, "message")} ready.`;
+  const all = up === registry.instances ? pluralize(up, "instance") : `${count(up)} of ${pluralize(registry.instances, "instance")}`;
+  return messaging.hidden ? `${all} up.` : `${all} up, ${pluralize(messaging.ready, "message")} ready.`;
 }
 
 /** Lists the node's recent events, newest first. Older events are collapsed. */
-export function Lately() {
+export function RecentEvents() {
   const { events } = useLive();
   if (events.length === 0) {
     return null;
@@ -130,11 +130,11 @@ export function Lately() {
         Recent events<small>on this node in the last day</small>
       </h2>
       <div class="panel events">
-        <Events events={events.slice(0, LATELY)} />
-        {events.length > LATELY && (
+        <Events events={events.slice(0, EXPANDED_EVENTS)} />
+        {events.length > EXPANDED_EVENTS && (
           <details>
-            <summary>{counted(events.length - LATELY, "earlier event")}</summary>
-            <Events events={events.slice(LATELY)} />
+            <summary>{pluralize(events.length - EXPANDED_EVENTS, "earlier event")}</summary>
+            <Events events={events.slice(EXPANDED_EVENTS)} />
           </details>
         )}
       </div>
@@ -148,7 +148,7 @@ function Events({ events }: { events: Event[] }) {
     <ul>
       {events.map((each, at) => (
         <li key={at}>
-          <time>{new Date(each.atMs).toDateString() === today ? timeOfDay(each.atMs) : moment(each.atMs)}</time>{" "}
+          <time>{new Date(each.atMs).toDateString() === today ? timeOfDay(each.atMs) : dateTime(each.atMs)}</time>{" "}
           <Text value={each.text} />
         </li>
       ))}

@@ -9,32 +9,32 @@ const OUT = "OUT_OF_SERVICE";
 
 /** An operator's actions on an instance. */
 export function InstanceActions({ namespace, instance }: { namespace: string; instance: Instance }) {
-  const [asked, setAsked] = useState<"" | "out" | "back" | "weight" | "remove">("");
-  if (!live.mayChange) {
+  const [openDialog, setOpenDialog] = useState<"" | "out" | "back" | "weight" | "remove">("");
+  if (!live.canWrite) {
     return null;
   }
-  const close = () => setAsked("");
+  const close = () => setOpenDialog("");
   const id = <Text value={instance.instanceId} />;
   return (
     <>
       <div class="buttons">
         {instance.override === "" ? (
-          <button type="button" onClick={() => setAsked("out")}>
+          <button type="button" onClick={() => setOpenDialog("out")}>
             Take out of service…
           </button>
         ) : (
-          <button type="button" onClick={() => setAsked("back")}>
+          <button type="button" onClick={() => setOpenDialog("back")}>
             Clear status override…
           </button>
         )}
-        <button type="button" onClick={() => setAsked("weight")}>
+        <button type="button" onClick={() => setOpenDialog("weight")}>
           Change weight…
         </button>
-        <button type="button" class="danger" onClick={() => setAsked("remove")}>
+        <button type="button" class="danger" onClick={() => setOpenDialog("remove")}>
           Remove…
         </button>
       </div>
-      {asked === "out" && (
+      {openDialog === "out" && (
         <Dialog
           title="Take instance out of service"
           action="Take out of service"
@@ -50,7 +50,7 @@ export function InstanceActions({ namespace, instance }: { namespace: string; in
           </p>
         </Dialog>
       )}
-      {asked === "back" && (
+      {openDialog === "back" && (
         <Dialog
           title="Clear status override"
           action="Clear override"
@@ -62,7 +62,7 @@ export function InstanceActions({ namespace, instance }: { namespace: string; in
           <p>{id} reports its own status again. If it sends heartbeats, the next one updates the status.</p>
         </Dialog>
       )}
-      {asked === "weight" && (
+      {openDialog === "weight" && (
         <Dialog
           title="Change weight"
           action="Change"
@@ -87,7 +87,7 @@ export function InstanceActions({ namespace, instance }: { namespace: string; in
           />
         </Dialog>
       )}
-      {asked === "remove" && (
+      {openDialog === "remove" && (
         <Dialog
           title="Remove instance"
           action="Remove"

@@ -1,34 +1,34 @@
 import { Fragment } from "preact";
 import { useState } from "preact/hooks";
-import { INSTANCES, useServiceLink } from "./address";
+import { INSTANCE_PARAM_PREFIX, useServiceLink } from "./hash-router";
 import { api, type Instance } from "./api";
-import { ago, bytes, count, counted, duration, mark, moment } from "./format";
-import { useFollowed } from "./followed";
+import { ago, bytes, count, pluralize, duration, mark, dateTime } from "./format";
+import { usePolled } from "./polling";
 import { InstanceActions } from "./instance-actions";
 import { live, useLive } from "./live";
-import { Heading, Pager, partOf, usePart } from "./pages";
-import { Search, walkRows } from "./search";
+import { SortableHeading, Pager, pageOf, useListControls } from "./paging";
+import { Search, onRowKeyDown } from "./search";
 import { Status } from "./status";
 import { Text } from "./text";
 
-const MOST_KEYS = 500;
-const MANY = 12;
-const LEASES_EVERY_MS = 1_000;
+const MAX_KEYS = 500;
+const SEARCH_THRESHOLD = 12;
+const LEASE_POLL_INTERVAL_MS = 1_000;
 
 /** Lists a service's instances. Leases change without events, so they are polled every second. */
 export function Instances({ namespace, service }: { namespace: string; service: string }) {
   const { epoch, protection } = useLive();
-  const { value: instances, gone } = useFollowed(namespace + "/" + service, () => api.instances(namespace, service), epoch, LEASES_EVERY_MS);
-  const list = usePart("id", INSTANCES);
+  const { value: instances, notFound } = usePolled(namespace + "/" + service, () => api.instances(namespace, service), epoch, LEASE_POLL_INTERVAL_MS);
+  const list = useListControls("id", INSTANCE_PARAM_PREFIX);
   const to = useServiceLink();
   // Rows do not repeat an explanation that the banner already shows.
-  const told = new Set([protection?.global, ...(protection?.services ?? [])].map((scope) => scope?.explanation));
+  const explained = new Set([protection?.global, ...(protection?.services ?? [])].map((scope) => scope?.explanation));
   const [open, setOpen] = useState<ReadonlySet<string>>(new Set());
-  if (instances === null && !gone) {
+  if (instances === null && !notFound) {
     return null;
   }
-  const all = gone ? [] : (instances ?? []);
-  const page = partOf(all, list.part, textsOf, {
+  const all = notFound ? [] : (instances ?? []);
+  const page = pageOf(all, list.part, textsOf, {
     id: (each) => each.instanceId,
     status: (each) => each.status,
     zone: (each) => each.zone,
@@ -51,8 +51,8 @@ export function Instances({ namespace, service }: { namespace: string; service: 
         <h2>
           <Text value={service} />
         </h2>
-        {!gone && <p>{counted(all.length, "instance")}</p>}
-        {(all.length > MANY || list.part.name !== "") && (
+        {!notFound && <p>{pluralize(all.length, "instance")}</p>}
+        {(all.length > SEARCH_THRESHOLD || list.part.name !== "") && (
           <Search label="Find by ID, address, zone or status" value={list.part.name} onInput={list.find} slash={false} />
         )}
       </div>
@@ -63,25 +63,25 @@ export function Instances({ namespace, service }: { namespace: string; service: 
       ) : (
         <>
           <div class="panel scroll">
-            <table class="stacks" onKeyDown={walkRows}>
+            <table class="stacks" onKeyDown={onRowKeyDown}>
               <thead>
                 <tr>
-                  <Heading list={list} by="id">
+                  <SortableHeading list={list} by="id">
                     Instance
-                  </Heading>
-                  <Heading list={list} by="status">
+                  </SortableHeading>
+                  <SortableHeading list={list} by="status">
                     Status
-                  </Heading>
+                  </SortableHeading>
                   <th scope="col">Address</th>
-                  <Heading list={list} by="zone">
+                  <SortableHeading list={list} by="zone">
                     Zone
-                  </Heading>
-                  <Heading list={list} by="beat" number>
+                  </SortableHeading>
+                  <SortableHeading list={list} by="beat" number>
                     Last heartbeat
-                  </Heading>
-                  <Heading list={list} by="lease" number>
+                  </SortableHeading>
+                  <SortableHeading list={list} by="lease" number>
                     Lease remaining
-                  </Heading>
+                  </SortableHeading>
                 </tr>
               </thead>
               <tbody>
@@ -90,7 +90,7 @@ export function Instances({ namespace, service }: { namespace: string; service: 
                     key={each.instanceId}
                     namespace={namespace}
                     instance={each}
-                    told={told.has(each.held)}
+                    explained={explained.has(each.held)}
                     open={open.has(each.instanceId)}
                     toggle={() => toggle(each.instanceId)}
                   />
@@ -98,7 +98,7 @@ export function Instances({ namespace, service }: { namespace: string; service: 
               </tbody>
             </table>
           </div>
-          <Pager page={page} turn={list.turn} />
+          <Pager page={page} goToPage={list.goToPage} />
         </>
       )}
     </section>
@@ -112,12 +112,12 @@ function textsOf({ instanceId, host, ip, zone, status }: Instance): string[] {
 interface RowsProps {
   namespace: string;
   instance: Instance;
-  told: boolean;
+  explained: boolean;
   open: boolean;
   toggle: () => void;
 }
 
-function Rows({ namespace, instance, told, open, toggle }: RowsProps) {
+function Rows({ namespace, instance, explained, open, toggle }: RowsProps) {
   const { lastBeatAgeMs, leaseLeftMs, held = "" } = instance;
   return (
     <Fragment>
@@ -141,7 +141,7 @@ function Rows({ namespace, instance, told, open, toggle }: RowsProps) {
           {leaseLeftMs === undefined ? "–" : <LeaseLeft leftMs={leaseLeftMs} durationMs={instance.leaseDurationMs} />}
         </td>
       </tr>
-      {held !== "" && (open || !told) && (
+      {held !== "" && (open || !explained) && (
         <tr class="why">
           <td colSpan={6}>
             <strong>Eviction suspended.</strong> {held}
@@ -203,18 +203,18 @@ function Details({ instance }: { instance: Instance }) {
         value={`${mark(instance.leaseDurationMs / 1000)} s, heartbeat every ${mark(instance.leaseIntervalMs / 1000)} s`}
       />
       <Detail name="Heartbeats on this node" value={instance.beats === undefined ? "–" : count(instance.beats)} />
-      <Detail name="Registered" value={moment(instance.registeredMs)} />
-      <Detail name="Last change" value={moment(instance.changedMs)} />
+      <Detail name="Registered" value={dateTime(instance.registeredMs)} />
+      <Detail name="Last change" value={dateTime(instance.changedMs)} />
       <Detail name="Revision" value={count(instance.revision)} />
       <Detail
         name="Metadata"
-        value={metadata.length === 0 ? "none" : `${counted(metadata.length, "key")}, ${bytes(sizeOf(metadata))}`}
+        value={metadata.length === 0 ? "none" : `${pluralize(metadata.length, "key")}, ${bytes(sizeOf(metadata))}`}
       />
       {metadata.length > 0 && (
         <div class="wide">
           <table>
             <tbody>
-              {metadata.slice(0, MOST_KEYS).map(([key, value]) => (
+              {metadata.slice(0, MAX_KEYS).map(([key, value]) => (
                 <tr key={key}>
                   <th scope="row">
                     <Text value={key} />

@@ -1,35 +1,35 @@
 import { useEffect, useReducer } from "preact/hooks";
-import { api, Refusal, type Change, type Event, type History, type Instance, type Overview, type Protection, type Session } from "./api";
+import { api, ApiError, type Change, type Event, type History, type Instance, type Overview, type Protection, type Session } from "./api";
 
-type Known = number | null;
+type MaybeNumber = number | null;
 
 /** The node's metrics at one time. Unknown values are null, as is `syncMs` if there was no sync. */
 export interface Sample {
   atMs: number;
-  beatsPerS: Known;
-  changesPerS: Known;
-  bytesPerS: Known;
-  syncMs: Known;
-  memoryBytes: Known;
-  instances: Known;
-  ready: Known;
-  unacked: Known;
-  publishedPerS: Known;
-  deliveredPerS: Known;
+  heartbeatsPerS: MaybeNumber;
+  changesPerS: MaybeNumber;
+  bytesPerS: MaybeNumber;
+  syncMs: MaybeNumber;
+  memoryBytes: MaybeNumber;
+  instances: MaybeNumber;
+  ready: MaybeNumber;
+  unacked: MaybeNumber;
+  publishedPerS: MaybeNumber;
+  deliveredPerS: MaybeNumber;
 }
 
-/** `seenMs` uses the browser's clock, which may differ from the node's. */
-export type SeenChange = Change & { seenMs: number };
+/** `receivedMs` uses the browser's clock, which may differ from the node's. */
+export type ReceivedChange = Change & { receivedMs: number };
 
 export type Connection = "connecting" | "live" | "lost" | "signed-out";
 
-const LOOK_EVERY_MS = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 const HISTORY = 300;
-const HISTORY_MS = HISTORY * LOOK_EVERY_MS;
+const HISTORY_MS = HISTORY * POLL_INTERVAL_MS;
 const DAY_MS = 86_400_000;
 const SHORT_STEP_MS = 5_000;
 const LONG_STEP_MS = 60_000;
-const EVENTS_EVERY_MS = 10_000;
+const EVENTS_INTERVAL_MS = 10_000;
 const EVENTS_KEPT = 500;
 const CHANGES_KEPT = 100;
 const FRESH_MS = 2_500;
@@ -51,7 +51,7 @@ export class Live {
   /** The node's events of the last day, newest first. */
   events: Event[] = [];
   /** Newest first. */
-  changes: SeenChange[] = [];
+  changes: ReceivedChange[] = [];
   /** Increases whenever data may have changed, including after missed events. */
   epoch = 0;
   /** Refreshed by each successful poll. */
@@ -61,7 +61,7 @@ export class Live {
   namespace = "default";
   namespaces: string[] = [];
 
-  private readonly watchers = new Set<() => void>();
+  private readonly listeners = new Set<() => void>();
   private stream: EventSource | null = null;
   private eventsAtMs = 0;
   private timer = 0;
@@ -70,26 +70,26 @@ export class Live {
     // A page in the back/forward cache would hold one of the browser's six connections. The next
     // poll reopens the stream.
     addEventListener("pagehide", () => this.closeEvents());
-    void this.look();
+    void this.poll();
   }
 
-  watch(watcher: () => void): () => void {
-    this.watchers.add(watcher);
-    return () => this.watchers.delete(watcher);
+  subscribe(listener: () => void): () => void {
+    this.listeners.add(listener);
+    return () => this.listeners.delete(listener);
   }
 
   async signIn(user: string, password: string) {
     this.session = await api.signIn(user, password);
     this.connection = "connecting";
-    await this.look();
+    await this.poll();
   }
 
   async signOut() {
     await api.signOut();
-    this.demandSignIn();
+    this.requireSignIn();
     // No sign-in form is needed if the node has no users left, or the browser has its own
     // credentials.
-    void this.look();
+    void this.poll();
   }
 
   /** Selects another namespace and discards the changes received for the previous one. */
@@ -104,7 +104,7 @@ export class Live {
     if (this.connection === "live") {
       this.openEvents();
     }
-    this.tell();
+    this.notify();
   }
 
   /** The namespace to show if the URL names none. */
@@ -121,7 +121,7 @@ export class Live {
    * Whether the user may change resources other than users. This only controls which actions are
    * shown; the node enforces permissions.
    */
-  get mayChange(): boolean {
+  get canWrite(): boolean {
     return this.session?.role === "ADMIN" || this.session?.role === "OPERATOR";
   }
 
@@ -140,7 +140,7 @@ export class Live {
     );
   }
 
-  private async look() {
+  private async poll() {
     clearTimeout(this.timer);
     try {
       const [session, overview, protection, namespaces] = await Promise.all([
@@ -151,30 +151,30 @@ export class Live {
         api.namespaces(),
       ]);
       this.session = session;
-      this.takeNamespaces(namespaces.map((each) => each.namespace));
-      this.take(overview, protection);
+      this.updateNamespaces(namespaces.map((each) => each.namespace));
+      this.update(overview, protection);
     } catch (failure) {
-      if (failure instanceof Refusal && failure.status === 401) {
-        this.demandSignIn();
+      if (failure instanceof ApiError && failure.status === 401) {
+        this.requireSignIn();
         return;
       }
       this.connection = "lost";
     }
-    this.tell();
-    this.timer = setTimeout(() => void this.look(), LOOK_EVERY_MS);
+    this.notify();
+    this.timer = setTimeout(() => void this.poll(), POLL_INTERVAL_MS);
   }
 
   /** Keeps the selected namespace while the user may access it, even if it becomes empty. */
-  private takeNamespaces(seen: string[]) {
+  private updateNamespaces(visible: string[]) {
     const bound = this.session?.namespaces ?? [];
-    const mayStay = seen.includes(this.namespace) || (bound.length === 0 && this.connection === "live");
-    if (!mayStay) {
-      this.choose(seen[0] ?? "default");
+    const isStillValid = visible.includes(this.namespace) || (bound.length === 0 && this.connection === "live");
+    if (!isStillValid) {
+      this.choose(visible[0] ?? "default");
     }
-    this.namespaces = seen.includes(this.namespace) ? seen : [...seen, this.namespace].sort();
+    this.namespaces = visible.includes(this.namespace) ? visible : [...visible, this.namespace].sort();
   }
 
-  private take(overview: Overview, protection: Protection) {
+  private update(overview: Overview, protection: Protection) {
     const before = this.overview;
     const restarted = before !== null && overview.uptimeMs < before.uptimeMs;
     const now = Date.now();
@@ -184,9 +184,9 @@ export class Live {
     }
     if (this.connection !== "live") {
       this.epoch++;
-      void this.remember();
-    } else if (now - this.eventsAtMs > EVENTS_EVERY_MS) {
-      void this.happened(2 * LONG_STEP_MS);
+      void this.backfillHistory();
+    } else if (now - this.eventsAtMs > EVENTS_INTERVAL_MS) {
+      void this.fetchEvents(2 * LONG_STEP_MS);
     }
     this.overview = overview;
     this.protection = protection;
@@ -198,33 +198,33 @@ export class Live {
   }
 
   /** Backfills the history from the node for the time when the console was not polling. */
-  private async remember() {
+  private async backfillHistory() {
     try {
       const firstMs = this.history[0]?.atMs ?? Infinity;
       const lastMs = this.history.at(-1)?.atMs ?? 0;
-      const past = samples(await api.history(HISTORY_MS, SHORT_STEP_MS))
+      const earlier = samples(await api.history(HISTORY_MS, SHORT_STEP_MS))
         .filter((each) => each.atMs < firstMs || each.atMs > lastMs);
-      this.history = [...this.history, ...past].sort((a, b) => a.atMs - b.atMs);
-      await this.happened(DAY_MS);
+      this.history = [...this.history, ...earlier].sort((a, b) => a.atMs - b.atMs);
+      await this.fetchEvents(DAY_MS);
     } catch {
       // The charts then start now. `poll` reports a lost connection.
     }
   }
 
-  private async happened(lastMs: number) {
+  private async fetchEvents(lastMs: number) {
     this.eventsAtMs = Date.now();
     try {
       const { events } = await api.history(lastMs, LONG_STEP_MS);
       const known = new Set(this.events.map((each) => each.atMs + each.text));
       const fresh = events.reverse().filter((each) => !known.has(each.atMs + each.text));
       this.events = [...fresh, ...this.events].slice(0, EVENTS_KEPT);
-      this.tell();
+      this.notify();
     } catch {
       // A later poll retries.
     }
   }
 
-  private demandSignIn() {
+  private requireSignIn() {
     clearTimeout(this.timer);
     this.closeEvents();
     this.connection = "signed-out";
@@ -235,23 +235,23 @@ export class Live {
     this.history = [];
     this.events = [];
     this.changes = [];
-    this.tell();
+    this.notify();
   }
 
   private openEvents() {
     const events = api.events(this.namespace);
     this.stream = events;
-    const missedSome = () => {
+    const invalidate = () => {
       this.epoch++;
-      this.tell();
+      this.notify();
     };
-    events.addEventListener("open", missedSome);
-    events.addEventListener("reset", missedSome);
+    events.addEventListener("open", invalidate);
+    events.addEventListener("reset", invalidate);
     events.addEventListener("change", (event) => {
-      const change = { ...(JSON.parse(event.data) as Change), seenMs: Date.now() };
+      const change = { ...(JSON.parse(event.data) as Change), receivedMs: Date.now() };
       this.changes = [change, ...this.changes].slice(0, CHANGES_KEPT);
       this.epoch++;
-      this.tell();
+      this.notify();
     });
     events.addEventListener("error", () => {
       if (events.readyState === EventSource.CLOSED && this.stream === events) {
@@ -266,13 +266,13 @@ export class Live {
     this.stream = null;
   }
 
-  private tell() {
-    this.watchers.forEach((watcher) => watcher());
+  private notify() {
+    this.listeners.forEach((listener) => listener());
   }
 }
 
-export function isFresh(change: SeenChange): boolean {
-  return Date.now() - change.seenMs < FRESH_MS;
+export function isFresh(change: ReceivedChange): boolean {
+  return Date.now() - change.receivedMs < FRESH_MS;
 }
 
 /** Computes rates with the node's clock, so that a late response causes no spike. */
@@ -282,7 +282,7 @@ function sample(before: Overview, after: Overview, atMs: number): Sample {
   const syncNanos = after.journal.syncNanos - before.journal.syncNanos;
   return {
     atMs,
-    beatsPerS: (after.registry.beats - before.registry.beats) / seconds,
+    heartbeatsPerS: (after.registry.beats - before.registry.beats) / seconds,
     changesPerS: (after.registry.changes - before.registry.changes) / seconds,
     bytesPerS: (after.journal.end - before.journal.end) / seconds,
     syncMs: syncs > 0 ? syncNanos / syncs / 1e6 : null,
@@ -302,7 +302,7 @@ export function samples({ nowMs, stepMs, atMs, series }: History): Sample[] {
     const of = (name: string) => series[name]?.[at] ?? null;
     return {
       atMs: beganMs + stepMs + aheadMs,
-      beatsPerS: of("beatsPerSecond"),
+      heartbeatsPerS: of("beatsPerSecond"),
       changesPerS: of("registryChangesPerSecond"),
       bytesPerS: of("journalBytesPerSecond"),
       syncMs: of("syncMs"),
@@ -320,13 +320,13 @@ export const live = new Live();
 
 /** Re-renders the component whenever the live state changes. */
 export function useLive(): Live {
-  const [, again] = useReducer<number, void>((n) => n + 1, 0);
+  const [, rerender] = useReducer<number, void>((n) => n + 1, 0);
   useEffect(() => {
-    const end = live.watch(() => again());
+    const unsubscribe = live.subscribe(() => rerender());
     // Effects run after the first paint, so an earlier notification had no listener. The need to
     // sign in is notified only once and must not be missed.
-    again();
-    return end;
+    rerender();
+    return unsubscribe;
   }, []);
   return live;
 }

@@ -2,8 +2,8 @@ import { render } from "preact";
 import "./style.css";
 import { App } from "./app";
 import { live } from "./live";
-import { openRows } from "./rows";
+import { enableRowClicks } from "./row-clicks";
 
 live.start();
-openRows();
+enableRowClicks();
 render(<App />, document.getElementById("page")!);

@@ -1,16 +1,16 @@
 import { Fragment } from "preact";
 import { useState } from "preact/hooks";
 import { api, type Queue, type QueuedMessage } from "./api";
-import { sentence } from "./dialog";
-import { bytes, count, counted, moment, timeOfDay } from "./format";
-import { walkRows } from "./search";
+import { errorMessage } from "./dialog";
+import { bytes, count, pluralize, dateTime, timeOfDay } from "./format";
+import { onRowKeyDown } from "./search";
 import { indented } from "./json";
 import { FieldTable, Payload, Text } from "./text";
 
 const SHOWN_BYTES = 16 << 10;
-const OWN = new Set(["position", "exchange", "routingKey", "redelivered", "returns", "bytes", "headers", "payload", "encoding", "truncated"]);
+const ENVELOPE_FIELDS = new Set(["position", "exchange", "routingKey", "redelivered", "returns", "bytes", "headers", "payload", "encoding", "truncated"]);
 
-interface Seen {
+interface PeekResult {
   atMs: number;
   items: QueuedMessage[];
   /** The search text. `looked` is the number of messages scanned. */
@@ -23,22 +23,22 @@ interface Seen {
  * runs only on request.
  */
 export function Messages({ queue }: { queue: Queue }) {
-  const [seen, setSeen] = useState<Seen | null>(null);
-  const [many, setMany] = useState(10);
+  const [result, setResult] = useState<PeekResult | null>(null);
+  const [limit, setLimit] = useState(10);
   const [problem, setProblem] = useState("");
   const [open, setOpen] = useState<ReadonlySet<number>>(new Set());
   const [find, setFind] = useState("");
   const [busy, setBusy] = useState(false);
-  const look = async (event: SubmitEvent) => {
+  const peek = async (event: SubmitEvent) => {
     event.preventDefault();
     setBusy(true);
     try {
-      const { items, looked } = await api.peek(queue.vhost, queue.name, many, SHOWN_BYTES, find);
-      setSeen({ atMs: Date.now(), items, find, looked });
+      const { items, looked } = await api.peek(queue.vhost, queue.name, limit, SHOWN_BYTES, find);
+      setResult({ atMs: Date.now(), items, find, looked });
       setOpen(new Set());
       setProblem("");
     } catch (failure) {
-      setProblem(sentence(failure));
+      setProblem(errorMessage(failure));
     }
     setBusy(false);
   };
@@ -51,14 +51,14 @@ export function Messages({ queue }: { queue: Queue }) {
   };
   return (
     <section aria-label="Messages" class="messages">
-      <form class="title" onSubmit={look}>
+      <form class="title" onSubmit={peek}>
         <h2>
           Messages
-          <small>{seen === null ? "" : `as of ${timeOfDay(seen.atMs)}`}</small>
+          <small>{result === null ? "" : `as of ${timeOfDay(result.atMs)}`}</small>
         </h2>
         <label>
           Next{" "}
-          <select value={many} onChange={(event) => setMany(Number(event.currentTarget.value))}>
+          <select value={limit} onChange={(event) => setLimit(Number(event.currentTarget.value))}>
             {[1, 10, 50, 100].map((each) => (
               <option key={each} value={each}>
                 {each}
@@ -78,7 +78,7 @@ export function Messages({ queue }: { queue: Queue }) {
           />
         </label>
         <button type="submit" disabled={busy}>
-          {seen === null ? "Peek" : "Peek again"}
+          {result === null ? "Peek" : "Peek again"}
         </button>
       </form>
       {problem !== "" && (
@@ -86,23 +86,23 @@ export function Messages({ queue }: { queue: Queue }) {
           {problem}
         </p>
       )}
-      {seen === null ? (
+      {result === null ? (
         <p class="panel notice">Peeking does not consume messages, mark them as redelivered, or affect consumers.</p>
-      ) : seen.items.length === 0 ? (
+      ) : result.items.length === 0 ? (
         <p class="panel notice">
-          {seen.find === ""
+          {result.find === ""
             ? "No messages are ready."
-            : `None of the next ${count(seen.looked)} messages contains “${seen.find}” in its payload, key or headers${seen.looked < queue.ready ? "; later messages were not searched" : ""}.`}
+            : `None of the next ${count(result.looked)} messages contains “${result.find}” in its payload, key or headers${result.looked < queue.ready ? "; later messages were not searched" : ""}.`}
         </p>
       ) : (
         <>
-        {seen.find !== "" && (
+        {result.find !== "" && (
           <p class="faint">
-            {counted(seen.items.length, "message")} of the next {count(seen.looked)} {seen.items.length === 1 ? "contains" : "contain"} “{seen.find}”.
+            {pluralize(result.items.length, "message")} of the next {count(result.looked)} {result.items.length === 1 ? "contains" : "contain"} “{result.find}”.
           </p>
         )}
         <div class="panel scroll">
-          <table class="stacks" onKeyDown={walkRows}>
+          <table class="stacks" onKeyDown={onRowKeyDown}>
             <thead>
               <tr>
                 <th scope="col" class="number">#</th>
@@ -113,7 +113,7 @@ export function Messages({ queue }: { queue: Queue }) {
               </tr>
             </thead>
             <tbody>
-              {seen.items.map((each, at) => (
+              {result.items.map((each, at) => (
                 <Message key={at} message={each} open={open.has(at)} toggle={() => toggle(at)} />
               ))}
             </tbody>
@@ -156,7 +156,7 @@ function Message({ message, open, toggle }: MessageProps) {
       {open && (
         <tr class="more-of">
           <td colSpan={5}>
-            <Whole message={message} />
+            <MessageDetails message={message} />
           </td>
         </tr>
       )}
@@ -164,11 +164,11 @@ function Message({ message, open, toggle }: MessageProps) {
   );
 }
 
-function Whole({ message }: { message: QueuedMessage }) {
+function MessageDetails({ message }: { message: QueuedMessage }) {
   const properties: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(message)) {
-    if (!OWN.has(name)) {
-      properties[name] = name === "timestamp" ? `${moment(Number(value) * 1_000)} (${String(value)})` : value;
+    if (!ENVELOPE_FIELDS.has(name)) {
+      properties[name] = name === "timestamp" ? `${dateTime(Number(value) * 1_000)} (${String(value)})` : value;
     }
   }
   if (message.returns > 0) {

@@ -1,19 +1,19 @@
 import { useState } from "preact/hooks";
-import { link } from "./address";
+import { link } from "./hash-router";
 import { api } from "./api";
 import { Dialog } from "./dialog";
 import { argumentsOf, Check, Choice, Field, Settings, settingsOf, textOf } from "./forms";
-import { plain } from "./text";
+import { plainText } from "./text";
 
 const TYPES = { classic: "classic", quorum: "quorum: counts failed deliveries", stream: "stream: keeps consumed messages" };
 
 interface Props {
   vhost: string;
-  tell: (what: string) => void;
+  onResult: (what: string) => void;
   close: () => void;
 }
 
-export function NewQueue({ vhost, tell, close }: Props) {
+export function NewQueue({ vhost, onResult, close }: Props) {
   const [type, setType] = useState("classic");
   const run = async (fields: FormData) => {
     const name = textOf(fields, "name");
@@ -23,7 +23,7 @@ export function NewQueue({ vhost, tell, close }: Props) {
       arguments: { ...argumentsOf(settingsOf(fields)), ...(type === "classic" ? {} : { "x-queue-type": type }) },
     });
     if (changed === false) {
-      tell(`The queue ${plain(name)} already exists with these settings.`);
+      onResult(`The queue ${plainText(name)} already exists with these settings.`);
     } else {
       location.hash = link("queues", vhost, name);
     }

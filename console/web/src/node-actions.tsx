@@ -1,33 +1,33 @@
 import { useEffect, useState } from "preact/hooks";
-import { api, type ClusterNode, type Copies, type Invitation, type Plan, type Rebalance as Shares, type Replacement } from "./api";
-import { Dialog, sentence } from "./dialog";
-import { plain, Text } from "./text";
+import { api, type ClusterNode, type ReplicaMoves, type Invitation, type Plan, type Rebalance as RebalancePlan, type Replacement } from "./api";
+import { Dialog, errorMessage } from "./dialog";
+import { plainText, Text } from "./text";
 
 interface Props {
   node: ClusterNode;
   /** Whether this node serves the console. */
-  here: boolean;
-  tell: (what: string) => void;
+  isLocal: boolean;
+  onResult: (what: string) => void;
 }
 
 /** An admin's actions on a cluster node. */
-export function NodeActions({ node, here, tell }: Props) {
-  const [asked, setAsked] = useState<"" | "replace" | "remove">("");
-  const called = plain(node.name);
+export function NodeActions({ node, isLocal, onResult }: Props) {
+  const [openDialog, setOpenDialog] = useState<"" | "replace" | "remove">("");
+  const displayName = plainText(node.name);
   const run = async (what: Promise<unknown>, done: string) => {
     try {
       await what;
-      tell(done);
+      onResult(done);
     } catch (failure) {
-      tell(sentence(failure));
+      onResult(errorMessage(failure));
     }
   };
   if (node.leaving) {
     return (
       <button
         type="button"
-        aria-label={`Cancel replacement of ${called}`}
-        onClick={() => run(api.keepNode(node.node), `The replacement of ${called} was cancelled.`)}
+        aria-label={`Cancel replacement of ${displayName}`}
+        onClick={() => run(api.cancelReplacement(node.node), `The replacement of ${displayName} was cancelled.`)}
       >
         Cancel replacement
       </button>
@@ -37,25 +37,25 @@ export function NodeActions({ node, here, tell }: Props) {
     <div class="buttons">
       <button
         type="button"
-        aria-label={node.drained ? `Undrain ${called}` : `Drain ${called}`}
+        aria-label={node.drained ? `Undrain ${displayName}` : `Drain ${displayName}`}
         title={node.drained ? "" : "Transfers its leaderships to other nodes, so that it can be stopped without a failover. Lasts until it restarts."}
         onClick={() =>
           run(
             api.drainNode(node.node, !node.drained),
-            node.drained ? `${called} will lead raft groups again within seconds.` : `Transferring the leaderships of ${called} to other nodes.`,
+            node.drained ? `${displayName} will lead raft groups again within seconds.` : `Transferring the leaderships of ${displayName} to other nodes.`,
           )
         }
       >
         {node.drained ? "Undrain" : "Drain"}
       </button>
-      <button type="button" aria-label={`Replace ${called}`} onClick={() => setAsked("replace")}>
+      <button type="button" aria-label={`Replace ${displayName}`} onClick={() => setOpenDialog("replace")}>
         Replace…
       </button>
-      <button type="button" aria-label={`Remove ${called}`} onClick={() => setAsked("remove")}>
+      <button type="button" aria-label={`Remove ${displayName}`} onClick={() => setOpenDialog("remove")}>
         Remove…
       </button>
-      {asked === "replace" && <Replace node={node} here={here} tell={tell} close={() => setAsked("")} />}
-      {asked === "remove" && <Remove node={node} here={here} tell={tell} close={() => setAsked("")} />}
+      {openDialog === "replace" && <Replace node={node} isLocal={isLocal} onResult={onResult} close={() => setOpenDialog("")} />}
+      {openDialog === "remove" && <Remove node={node} isLocal={isLocal} onResult={onResult} close={() => setOpenDialog("")} />}
     </div>
   );
 }
@@ -63,11 +63,11 @@ export function NodeActions({ node, here, tell }: Props) {
 /**
  * Shows the plan for replacing a node and, once confirmed, the join command for the new machine.
  */
-function Replace({ node, here, tell, close }: Props & { close: () => void }) {
+function Replace({ node, isLocal, onResult, close }: Props & { close: () => void }) {
   const { plan, objection } = usePlan<Replacement>(() => api.replacement(node.node));
   return (
     <Dialog
-      title={`Replace node ${plain(node.name)}`}
+      title={`Replace node ${plainText(node.name)}`}
       action="Replace"
       danger
       disabled={plan === null || objection !== ""}
@@ -75,44 +75,44 @@ function Replace({ node, here, tell, close }: Props & { close: () => void }) {
       run={async (fields) => {
         const invitation = plan!.needsMachine ? await api.invite() : null;
         await api.replaceNode(node.node, fields.get("lose") !== null);
-        tell(invitation === null ? `Another node is replacing ${plain(node.name)}.` : line(invitation));
+        onResult(invitation === null ? `Another node is replacing ${plainText(node.name)}.` : joinInstruction(invitation));
       }}
     >
-      <Steps plan={plan} objection={objection} here={here} />
+      <Steps plan={plan} objection={objection} isLocal={isLocal} />
     </Dialog>
   );
 }
 
 /** Shows the plan for removing a node, and removes it once confirmed. */
-function Remove({ node, here, tell, close }: Props & { close: () => void }) {
+function Remove({ node, isLocal, onResult, close }: Props & { close: () => void }) {
   const { plan, objection } = usePlan(() => api.removal(node.node));
   return (
     <Dialog
-      title={`Remove ${plain(node.name)} from the cluster`}
+      title={`Remove ${plainText(node.name)} from the cluster`}
       action="Remove"
       danger
       disabled={plan === null || objection !== ""}
       close={close}
       run={async (fields) => {
         await api.removeNode(node.node, fields.get("lose") !== null);
-        tell(`${plain(node.name)} was removed from the cluster.`);
+        onResult(`${plainText(node.name)} was removed from the cluster.`);
       }}
     >
-      <Steps plan={plan} objection={objection} here={here} />
+      <Steps plan={plan} objection={objection} isLocal={isLocal} />
     </Dialog>
   );
 }
 
-function usePlan<P extends Plan>(ask: () => Promise<P>) {
+function usePlan<P extends Plan>(load: () => Promise<P>) {
   const [plan, setPlan] = useState<P | null>(null);
   const [problem, setProblem] = useState("");
   useEffect(() => {
-    ask().then(setPlan, (failure) => setProblem(sentence(failure)));
+    load().then(setPlan, (failure) => setProblem(errorMessage(failure)));
   }, []);
   return { plan, objection: problem || plan?.objection || "" };
 }
 
-function Steps({ plan, objection, here }: { plan: Plan | null; objection: string; here: boolean }) {
+function Steps({ plan, objection, isLocal }: { plan: Plan | null; objection: string; isLocal: boolean }) {
   if (objection !== "") {
     return (
       <p class="bad">
@@ -132,7 +132,7 @@ function Steps({ plan, objection, here }: { plan: Plan | null; objection: string
           </li>
         ))}
       </ol>
-      {here && <p>This node serves the console that you are using. Continue on another node's console.</p>}
+      {isLocal && <p>This node serves the console that you are using. Continue on another node's console.</p>}
       {plan.losesData && (
         <label class="check">
           <input type="checkbox" name="lose" required /> I accept that data stored only on this node may be lost.
@@ -142,18 +142,18 @@ function Steps({ plan, objection, here }: { plan: Plan | null; objection: string
   );
 }
 
-const WATCHED_S = 3;
+const MEASURE_SECONDS = 3;
 
 /** The actions that rebalance leaders and move replicas. Each shows its plan first. */
-export function Rebalance({ tell }: Pick<Props, "tell">) {
-  const [asked, setAsked] = useState(false);
+export function Rebalance({ onResult }: Pick<Props, "onResult">) {
+  const [openDialog, setOpenDialog] = useState(false);
   const [moving, setMoving] = useState(false);
   return (
     <div class="buttons">
       <button
         type="button"
         title="Transfers raft group leaderships to even out the load across the nodes."
-        onClick={() => setAsked(true)}
+        onClick={() => setOpenDialog(true)}
       >
         Rebalance…
       </button>
@@ -164,18 +164,18 @@ export function Rebalance({ tell }: Pick<Props, "tell">) {
       >
         Move replicas…
       </button>
-      {asked && <Balance tell={tell} close={() => setAsked(false)} />}
-      {moving && <MoveCopies tell={tell} close={() => setMoving(false)} />}
+      {openDialog && <RebalanceDialog onResult={onResult} close={() => setOpenDialog(false)} />}
+      {moving && <MoveReplicas onResult={onResult} close={() => setMoving(false)} />}
     </div>
   );
 }
 
 /** Cancels a replica move that is in progress. */
-export function KeepCopies({ node, tell }: Pick<Props, "tell"> & { node: number }) {
+export function CancelReplicaMove({ node, onResult }: Pick<Props, "onResult"> & { node: number }) {
   const keep = () =>
-    api.keepCopies(node).then(
-      () => tell("The replica move was cancelled."),
-      (failure) => tell(sentence(failure)),
+    api.cancelReplicaMove(node).then(
+      () => onResult("The replica move was cancelled."),
+      (failure) => onResult(errorMessage(failure)),
     );
   return (
     <button type="button" onClick={keep}>
@@ -185,14 +185,14 @@ export function KeepCopies({ node, tell }: Pick<Props, "tell"> & { node: number 
 }
 
 /** Moves the replicas of one node. The next move is offered when this one has completed. */
-function MoveCopies({ tell, close }: Pick<Props, "tell"> & { close: () => void }) {
-  const [copies, setCopies] = useState<Copies | null>(null);
+function MoveReplicas({ onResult, close }: Pick<Props, "onResult"> & { close: () => void }) {
+  const [replicaMoves, setReplicaMoves] = useState<ReplicaMoves | null>(null);
   const [problem, setProblem] = useState("");
   useEffect(() => {
-    api.copies().then(setCopies, (failure) => setProblem(sentence(failure)));
+    api.replicaMoves().then(setReplicaMoves, (failure) => setProblem(errorMessage(failure)));
   }, []);
-  const objection = problem || copies?.objection || "";
-  const move = copies?.moves[0];
+  const objection = problem || replicaMoves?.objection || "";
+  const move = replicaMoves?.moves[0];
   return (
     <Dialog
       title="Move replicas to a node with more capacity"
@@ -200,8 +200,8 @@ function MoveCopies({ tell, close }: Pick<Props, "tell"> & { close: () => void }
       disabled={move === undefined}
       close={close}
       run={async () => {
-        await api.moveCopies(move!.from, move!.to);
-        tell(`Moving the replicas of ${plain(move!.fromName)} to ${plain(move!.toName)}.`);
+        await api.moveReplicas(move!.from, move!.to);
+        onResult(`Moving the replicas of ${plainText(move!.fromName)} to ${plainText(move!.toName)}.`);
       }}
     >
       {objection !== "" && (
@@ -209,8 +209,8 @@ function MoveCopies({ tell, close }: Pick<Props, "tell"> & { close: () => void }
           <Text value={objection} max={1_000} />
         </p>
       )}
-      {copies === null && problem === "" && <p class="faint">Querying the nodes…</p>}
-      {copies !== null && objection === "" && move === undefined && <p>No replicas need to move.</p>}
+      {replicaMoves === null && problem === "" && <p class="faint">Querying the nodes…</p>}
+      {replicaMoves !== null && objection === "" && move === undefined && <p>No replicas need to move.</p>}
       {move !== undefined && (
         <>
           <p>
@@ -229,22 +229,22 @@ function MoveCopies({ tell, close }: Pick<Props, "tell"> & { close: () => void }
   );
 }
 
-function Balance({ tell, close }: Pick<Props, "tell"> & { close: () => void }) {
-  const [shares, setShares] = useState<Shares | null>(null);
+function RebalanceDialog({ onResult, close }: Pick<Props, "onResult"> & { close: () => void }) {
+  const [plan, setPlan] = useState<RebalancePlan | null>(null);
   const [problem, setProblem] = useState("");
   useEffect(() => {
-    api.rebalance(WATCHED_S, true).then(setShares, (failure) => setProblem(sentence(failure)));
+    api.rebalance(MEASURE_SECONDS, true).then(setPlan, (failure) => setProblem(errorMessage(failure)));
   }, []);
-  const even = shares !== null && shares.moves.length === 0;
+  const isBalanced = plan !== null && plan.moves.length === 0;
   return (
     <Dialog
       title="Rebalance leaders"
       action="Rebalance"
-      disabled={shares === null || even}
+      disabled={plan === null || isBalanced}
       close={close}
       run={async () => {
-        const done = await api.rebalance(WATCHED_S, false);
-        tell(
+        const done = await api.rebalance(MEASURE_SECONDS, false);
+        onResult(
           done.moves.length === 0
             ? "The load is already balanced. Nothing was changed."
             : "The load will be balanced within a minute.",
@@ -252,19 +252,19 @@ function Balance({ tell, close }: Pick<Props, "tell"> & { close: () => void }) {
       }}
     >
       {problem !== "" && <p class="bad">{problem}</p>}
-      {shares === null && problem === "" && <p class="faint">Measuring the load of each raft group for a few seconds…</p>}
-      {even && <p>The load is already balanced.</p>}
-      {shares !== null && !even && (
+      {plan === null && problem === "" && <p class="faint">Measuring the load of each raft group for a few seconds…</p>}
+      {isBalanced && <p>The load is already balanced.</p>}
+      {plan !== null && !isBalanced && (
         <>
           <ul>
-            {shares.moves.map((move) => (
+            {plan.moves.map((move) => (
               <li key={move.group}>
                 <Text value={`${move.to} will lead raft group ${move.group} (${move.percent} % of the load)${from(move.from)}.`} max={1_000} />
               </li>
             ))}
           </ul>
           <p>
-            <Text value={`Load afterwards: ${shares.nodes.map((node) => `${node.name} ${node.percentAfter} %`).join(", ")}.`} max={1_000} />
+            <Text value={`Load afterwards: ${plan.nodes.map((node) => `${node.name} ${node.percentAfter} %`).join(", ")}.`} max={1_000} />
           </p>
         </>
       )}
@@ -276,6 +276,6 @@ function from(node: string): string {
   return node === "" ? "" : ` instead of ${node}`;
 }
 
-function line(invitation: Invitation): string {
+function joinInstruction(invitation: Invitation): string {
   return `Run this on the new machine within an hour: mainstay start --join ${invitation.address} --token ${invitation.token}`;
 }

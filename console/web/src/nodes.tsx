@@ -1,27 +1,27 @@
 import { useState } from "preact/hooks";
 import { api, type Cluster, type ClusterGroup, type ClusterNode } from "./api";
-import { count, counted } from "./format";
-import { useFollowed } from "./followed";
+import { count, pluralize } from "./format";
+import { usePolled } from "./polling";
 import { live, useLive } from "./live";
-import { KeepCopies, NodeActions, Rebalance } from "./node-actions";
+import { CancelReplicaMove, NodeActions, Rebalance } from "./node-actions";
 import { Text } from "./text";
-import { Told } from "./told";
+import { StatusMessage } from "./status-message";
 
-const EVERY_MS = 2_000;
+const POLL_INTERVAL_MS = 2_000;
 const BANNERS = { HEALTHY: "panel verdict", DEGRADED: "banner warn", HALTED: "banner bad" };
 
 /** Shows the cluster's nodes, raft groups and fault tolerance, and which nodes are safe to stop. */
 export function Nodes() {
   const { epoch, overview } = useLive();
-  const { value: cluster, problem } = useFollowed("cluster", api.cluster, epoch, EVERY_MS);
-  const [told, setTold] = useState("");
-  const acts = live.isAdmin && cluster !== null && cluster.nodes.length > 1;
+  const { value: cluster, problem } = usePolled("cluster", api.cluster, epoch, POLL_INTERVAL_MS);
+  const [statusText, setStatusText] = useState("");
+  const hasActions = live.isAdmin && cluster !== null && cluster.nodes.length > 1;
   return (
     <>
       <div class="title">
         <h1>Nodes</h1>
-        {cluster !== null && <p>{counted(cluster.nodes.length, "node")}</p>}
-        {acts && <Rebalance tell={setTold} />}
+        {cluster !== null && <p>{pluralize(cluster.nodes.length, "node")}</p>}
+        {hasActions && <Rebalance onResult={setStatusText} />}
       </div>
       {problem !== "" && <p class="panel notice">{problem}</p>}
       {cluster !== null && (
@@ -33,11 +33,11 @@ export function Nodes() {
           {cluster.moving && (
             <p class="panel notice moving">
               <Text value={cluster.moving} max={1_000} />{" "}
-              {acts && <KeepCopies node={cluster.movingFrom ?? 0} tell={setTold} />}
+              {hasActions && <CancelReplicaMove node={cluster.movingFrom ?? 0} onResult={setStatusText} />}
             </p>
           )}
-          <Told text={told} />
-          <Members cluster={cluster} here={overview?.node ?? ""} tell={acts ? setTold : null} />
+          <StatusMessage text={statusText} />
+          <Members cluster={cluster} localNode={overview?.node ?? ""} onResult={hasActions ? setStatusText : null} />
           <Groups cluster={cluster} />
         </>
       )}
@@ -45,12 +45,12 @@ export function Nodes() {
   );
 }
 
-interface MembersProps extends Pick<MemberProps, "tell"> {
+interface MembersProps extends Pick<MemberProps, "onResult"> {
   cluster: Cluster;
-  here: string;
+  localNode: string;
 }
 
-function Members({ cluster, here, tell }: MembersProps) {
+function Members({ cluster, localNode, onResult }: MembersProps) {
   return (
     <div class="panel scroll">
       <table class="stacks nodes">
@@ -63,12 +63,12 @@ function Members({ cluster, here, tell }: MembersProps) {
             <th scope="col" class="number">Lag</th>
             <th scope="col">Address</th>
             <th scope="col">Version</th>
-            {tell !== null && <th scope="col">{""}</th>}
+            {onResult !== null && <th scope="col">{""}</th>}
           </tr>
         </thead>
         <tbody>
           {cluster.nodes.map((node) => (
-            <Member key={node.node} node={node} here={node.name === here} tell={tell} />
+            <Member key={node.node} node={node} isLocal={node.name === localNode} onResult={onResult} />
           ))}
         </tbody>
       </table>
@@ -78,17 +78,17 @@ function Members({ cluster, here, tell }: MembersProps) {
 
 interface MemberProps {
   node: ClusterNode;
-  here: boolean;
+  isLocal: boolean;
   /** Shows the result of an action. Null if no actions are available. */
-  tell: ((what: string) => void) | null;
+  onResult: ((what: string) => void) | null;
 }
 
-function Member({ node, here, tell }: MemberProps) {
+function Member({ node, isLocal, onResult }: MemberProps) {
   const up = node.state === "up";
   return (
     <tr>
       <th scope="row" class="name">
-        <Text value={node.name} /> <span class="faint">{here ? "this node" : `node ${node.node}`}</span>
+        <Text value={node.name} /> <span class="faint">{isLocal ? "this node" : `node ${node.node}`}</span>
         {node.leaving ? <span class="tag">being replaced</span> : node.drained && <span class="tag">drained</span>}
       </th>
       <td>
@@ -98,16 +98,16 @@ function Member({ node, here, tell }: MemberProps) {
         {up ? <Text value={node.stopSentence} /> : <span class="faint">already down</span>}
       </td>
       <td class="number" data-label="leads">
-        {up ? counted(node.leads, "group") : "–"}
+        {up ? pluralize(node.leads, "group") : "–"}
       </td>
       <td class={(node.behind ?? 0) > 0 ? "number warn" : "number"} data-label="lag">
-        {node.behind === undefined ? "–" : node.behind === 0 ? "none" : counted(node.behind, "entry", "entries")}
+        {node.behind === undefined ? "–" : node.behind === 0 ? "none" : pluralize(node.behind, "entry", "entries")}
       </td>
       <td data-label="address">{node.address ? <Text value={node.address} /> : "–"}</td>
       <td data-label="version">{node.release ? <Text value={node.release} /> : "–"}</td>
-      {tell !== null && (
+      {onResult !== null && (
         <td>
-          <NodeActions node={node} here={here} tell={tell} />
+          <NodeActions node={node} isLocal={isLocal} onResult={onResult} />
         </td>
       )}
     </tr>
@@ -116,7 +116,7 @@ function Member({ node, here, tell }: MemberProps) {
 
 function Groups({ cluster }: { cluster: Cluster }) {
   const names = new Map(cluster.nodes.map((node) => [node.node, node.name]));
-  const called = (node: number) => names.get(node) || `node ${node}`;
+  const nodeName = (node: number) => names.get(node) || `node ${node}`;
   return (
     <section aria-label="Raft groups">
       <h2>
@@ -138,15 +138,15 @@ function Groups({ cluster }: { cluster: Cluster }) {
               <tr key={group.name}>
                 <th scope="row">{/^\d/.test(group.name) ? `data ${group.name}` : group.name}</th>
                 <td class={group.leader < 0 ? "warn" : ""} data-label="leader">
-                  {group.leader < 0 ? "none" : <Text value={called(group.leader)} />}
+                  {group.leader < 0 ? "none" : <Text value={nodeName(group.leader)} />}
                 </td>
                 <td data-label="voters">
-                  <Text value={group.voters.map(called).join(", ")} />
+                  <Text value={group.voters.map(nodeName).join(", ")} />
                 </td>
                 <td class="number" data-label="entries">
                   {count(group.endOffset)}
                 </td>
-                <td data-label="lag">{late(group, called) || "none"}</td>
+                <td data-label="lag">{describeLag(group, nodeName) || "none"}</td>
               </tr>
             ))}
           </tbody>
@@ -156,9 +156,9 @@ function Groups({ cluster }: { cluster: Cluster }) {
   );
 }
 
-function late(group: ClusterGroup, called: (node: number) => string): string {
+function describeLag(group: ClusterGroup, nodeName: (node: number) => string): string {
   return Object.entries(group.behind)
     .filter(([, entries]) => entries > 0)
-    .map(([node, entries]) => `${called(Number(node))}: ${count(entries)}`)
+    .map(([node, entries]) => `${nodeName(Number(node))}: ${count(entries)}`)
     .join(", ");
 }

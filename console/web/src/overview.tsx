@@ -1,17 +1,17 @@
 import type { ComponentChildren } from "preact";
-import type { Overview as Figures, Protection, RaftGroup } from "./api";
-import { bytes, count, counted, duration, figure } from "./format";
-import { Health, Lately } from "./health";
+import type { Overview as OverviewData, Protection, RaftGroup } from "./api";
+import { bytes, count, pluralize, duration, figure } from "./format";
+import { Health, RecentEvents } from "./health";
 import { useLive } from "./live";
-import { heldScopes, NoService } from "./notices";
-import { SpanTitle, usePast } from "./past";
+import { protectedScopes, NoService } from "./banners";
+import { TimeRangeTitle, useMetricHistory } from "./time-range";
 import { Plot } from "./plot";
 
 const perSecond = (n: number) => figure(n) + "/s";
 
 export function Overview() {
   const { overview, protection } = useLive();
-  const past = usePast();
+  const metrics = useMetricHistory();
   if (overview === null || protection === null) {
     return null;
   }
@@ -20,59 +20,59 @@ export function Overview() {
       <h1>Overview</h1>
       <Health overview={overview} protection={protection} />
       <Tiles overview={overview} protection={protection} />
-      <OpenTo access={overview.access} />
+      <ListenerAccess access={overview.access} />
       {overview.registry.instances === 0 && <NoService overview={overview} namespace="default" />}
-      <Lately />
-      <SpanTitle />
+      <RecentEvents />
+      <TimeRangeTitle />
       <div class="plots">
         <Plot
           title="Heartbeats"
           hint="Accepted lease renewals"
-          {...past}
-          value={(s) => s.beatsPerS}
+          {...metrics}
+          value={(s) => s.heartbeatsPerS}
           format={perSecond}
-          atLeast={1}
+          minScale={1}
         />
         <Plot
           title="Registry changes"
           hint="Instances added, changed or removed"
-          {...past}
+          {...metrics}
           value={(s) => s.changesPerS}
           format={perSecond}
-          atLeast={1}
+          minScale={1}
         />
         <Plot
           title="Instances"
           hint="Registered instances in any status"
-          {...past}
+          {...metrics}
           value={(s) => s.instances}
           format={count}
-          atLeast={4}
+          minScale={4}
         />
         <Plot
           title="Journal writes"
           hint="Bytes appended to the journal by all raft groups"
-          {...past}
+          {...metrics}
           value={(s) => s.bytesPerS}
           format={(n) => bytes(n) + "/s"}
-          atLeast={1024}
+          minScale={1024}
           inBytes
         />
         <Plot
           title="Journal sync time"
           hint="Mean time to sync appended bytes to disk"
-          {...past}
+          {...metrics}
           value={(s) => s.syncMs}
           format={(n) => figure(n) + " ms"}
-          atLeast={1}
+          minScale={1}
         />
         <Plot
           title="Memory in use"
           hint={`Excludes garbage. The maximum heap size of the node's JVM is ${bytes(overview.memory.heapMaxBytes)}`}
-          {...past}
+          {...metrics}
           value={(s) => s.memoryBytes}
           format={(n) => bytes(n)}
-          atLeast={64 << 20}
+          minScale={64 << 20}
           inBytes
         />
       </div>
@@ -82,11 +82,11 @@ export function Overview() {
 }
 
 /** Shows which clients each listener accepts. */
-function OpenTo({ access }: { access: Record<string, string> }) {
-  const whom = [...new Set(Object.values(access))];
+function ListenerAccess({ access }: { access: Record<string, string> }) {
+  const audiences = [...new Set(Object.values(access))];
   return (
     <p class="faint open-to">
-      {whom.map((each, i) => (
+      {audiences.map((each, i) => (
         <span key={each}>
           {i === 0 ? "Open to " : "; to "}
           <b>{each}</b>: {Object.keys(access).filter((port) => access[port] === each).join(", ")}
@@ -96,9 +96,9 @@ function OpenTo({ access }: { access: Record<string, string> }) {
   );
 }
 
-function Tiles({ overview, protection }: { overview: Figures; protection: Protection }) {
+function Tiles({ overview, protection }: { overview: OverviewData; protection: Protection }) {
   const { registry, messaging, journal } = overview;
-  const held = heldScopes(protection).length;
+  const held = protectedScopes(protection).length;
   return (
     <dl class="tiles panel">
       <Tile name="Node" value={overview.node} note={`${overview.version} (${overview.commit})`} />
@@ -111,7 +111,7 @@ function Tiles({ overview, protection }: { overview: Figures; protection: Protec
       />
       {!messaging.hidden && (
         <>
-          <Tile name="Queues" value={count(messaging.queues)} note={counted(messaging.connections, "connection")} />
+          <Tile name="Queues" value={count(messaging.queues)} note={pluralize(messaging.connections, "connection")} />
           <Tile name="Messages" value={count(messaging.ready)} note="ready" />
         </>
       )}
@@ -128,7 +128,7 @@ function Tiles({ overview, protection }: { overview: Figures; protection: Protec
             ? "no writes until restart"
             : journal.full
               ? "writes are rejected"
-              : counted(journal.segments, "segment")
+              : pluralize(journal.segments, "segment")
         }
         warn={journal.failed || journal.full}
       />

@@ -4,7 +4,7 @@ import "uplot/dist/uPlot.min.css";
 import { bytes, mark, timeOfDay } from "./format";
 
 /** The minimum time window. A newly opened page shows a short window instead of an empty chart. */
-const LEAST_WINDOW_S = 60;
+const MIN_WINDOW_S = 60;
 const HEIGHT = 132;
 const POWERS_OF_TWO = Array.from({ length: 48 }, (_, power) => 2 ** power);
 
@@ -20,7 +20,7 @@ interface Props<S extends Timed> {
   value: (sample: S) => number | null;
   format: (n: number) => string;
   /** The lowest maximum of the y axis, so that noise near zero does not look like a spike. */
-  atLeast: number;
+  minScale: number;
   /** True if the metric is in bytes, which puts the ticks at whole KiB and MiB. */
   inBytes?: boolean;
   /** The time range in seconds. */
@@ -28,27 +28,27 @@ interface Props<S extends Timed> {
 }
 
 /** A time series chart. All charts share one cursor, and the heading shows the value under it. */
-export function Plot<S extends Timed>({ title, hint, history, value, format, atLeast, inBytes = false, spanS = 300 }: Props<S>) {
+export function Plot<S extends Timed>({ title, hint, history, value, format, minScale, inBytes = false, spanS = 300 }: Props<S>) {
   const root = useRef<HTMLDivElement>(null);
   const plot = useRef<uPlot | null>(null);
   const [pointed, setPointed] = useState<number | null>(null);
   const [themes, setThemes] = useState(0);
 
   useEffect(() => {
-    const again = () => setThemes((n) => n + 1);
-    addEventListener("themechange", again);
-    return () => removeEventListener("themechange", again);
+    const onThemeChange = () => setThemes((n) => n + 1);
+    addEventListener("themechange", onThemeChange);
+    return () => removeEventListener("themechange", onThemeChange);
   }, []);
 
   useEffect(() => {
     const element = root.current!;
-    const made = new uPlot(options(element, inBytes, atLeast, spanS, setPointed), [[], []], element);
-    plot.current = made;
-    const resized = new ResizeObserver(() => made.setSize({ width: element.clientWidth, height: HEIGHT }));
+    const chart = new uPlot(options(element, inBytes, minScale, spanS, setPointed), [[], []], element);
+    plot.current = chart;
+    const resized = new ResizeObserver(() => chart.setSize({ width: element.clientWidth, height: HEIGHT }));
     resized.observe(element);
     return () => {
       resized.disconnect();
-      made.destroy();
+      chart.destroy();
     };
   }, [themes, spanS]);
 
@@ -76,7 +76,7 @@ export function Plot<S extends Timed>({ title, hint, history, value, format, atL
 function options(
   element: HTMLElement,
   inBytes: boolean,
-  atLeast: number,
+  minScale: number,
   spanS: number,
   setPointed: (index: number | null) => void,
 ): uPlot.Options {
@@ -102,10 +102,10 @@ function options(
         range: (_, from, to) => {
           const end = Number.isFinite(to) ? to : Date.now() / 1000;
           const span = Number.isFinite(from) ? end - from : 0;
-          return [end - Math.min(spanS, Math.max(LEAST_WINDOW_S, span)), end];
+          return [end - Math.min(spanS, Math.max(MIN_WINDOW_S, span)), end];
         },
       },
-      y: { range: (_, __, most) => [0, Math.max(atLeast, (most ?? 0) * 1.1)] },
+      y: { range: (_, __, max) => [0, Math.max(minScale, (max ?? 0) * 1.1)] },
     },
     axes: [
       {

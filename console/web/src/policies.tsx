@@ -2,13 +2,13 @@ import { useState } from "preact/hooks";
 import { api, type Fields, type Policy } from "./api";
 import { Dialog } from "./dialog";
 import { Check, Choice, Field, Settings, settingsOf, textOf } from "./forms";
-import { useFollowed } from "./followed";
+import { usePolled } from "./polling";
 import { live, useLive } from "./live";
-import { Vhosts } from "./pages";
-import { plain, Text } from "./text";
-import { Told } from "./told";
+import { VhostSelector } from "./paging";
+import { plainText, Text } from "./text";
+import { StatusMessage } from "./status-message";
 
-const EVERY_MS = 3_000;
+const POLL_INTERVAL_MS = 3_000;
 
 const APPLY_TO = {
   all: "queues and exchanges",
@@ -23,28 +23,28 @@ const APPLY_TO = {
 export function Policies({ vhost }: { vhost: string }) {
   useLive();
   const [changes, setChanges] = useState(0);
-  const { value: policies, gone } = useFollowed("policies of " + vhost, () => api.policies(vhost), changes, EVERY_MS);
+  const { value: policies, notFound } = usePolled("policies of " + vhost, () => api.policies(vhost), changes, POLL_INTERVAL_MS);
   const [edited, setEdited] = useState<Partial<Policy> | null>(null);
   const [removed, setRemoved] = useState<Policy | null>(null);
-  const [told, setTold] = useState("");
-  const tell = (what: string) => {
-    setTold(what);
+  const [statusText, setStatusText] = useState("");
+  const onResult = (what: string) => {
+    setStatusText(what);
     setChanges((n) => n + 1);
   };
-  const may = live.mayChange;
+  const canWrite = live.canWrite;
   return (
     <>
       <div class="title">
         <p>A policy configures all queues and exchanges whose names match its pattern. If several match, the highest priority wins.</p>
-        <Vhosts page={["admin", "policies"]} vhost={vhost} />
-        {may && !gone && (
+        <VhostSelector page={["admin", "policies"]} vhost={vhost} />
+        {canWrite && !notFound && (
           <button type="button" onClick={() => setEdited({})}>
             New policy…
           </button>
         )}
       </div>
-      <Told text={told} />
-      {gone ? (
+      <StatusMessage text={statusText} />
+      {notFound ? (
         <p class="panel notice">This virtual host does not exist.</p>
       ) : policies === null ? null : policies.length === 0 ? (
         <p class="panel notice">No policies. Queues use the arguments that they were declared with.</p>
@@ -60,7 +60,7 @@ export function Policies({ vhost }: { vhost: string }) {
                   Priority
                 </th>
                 <th scope="col">Settings</th>
-                {may && <th scope="col">{""}</th>}
+                {canWrite && <th scope="col">{""}</th>}
               </tr>
             </thead>
             <tbody>
@@ -82,13 +82,13 @@ export function Policies({ vhost }: { vhost: string }) {
                   <td class="name">
                     <Text value={shown(each.definition)} max={1_000} />
                   </td>
-                  {may && (
+                  {canWrite && (
                     <td>
                       <div class="buttons">
-                        <button type="button" aria-label={`Edit policy ${plain(each.name)}`} onClick={() => setEdited(each)}>
+                        <button type="button" aria-label={`Edit policy ${plainText(each.name)}`} onClick={() => setEdited(each)}>
                           Edit…
                         </button>
-                        <button type="button" class="danger" aria-label={`Delete policy ${plain(each.name)}`} onClick={() => setRemoved(each)}>
+                        <button type="button" class="danger" aria-label={`Delete policy ${plainText(each.name)}`} onClick={() => setRemoved(each)}>
                           Delete…
                         </button>
                       </div>
@@ -100,7 +100,7 @@ export function Policies({ vhost }: { vhost: string }) {
           </table>
         </div>
       )}
-      {edited !== null && <PolicyForm vhost={vhost} policy={edited} tell={tell} close={() => setEdited(null)} />}
+      {edited !== null && <PolicyForm vhost={vhost} policy={edited} onResult={onResult} close={() => setEdited(null)} />}
       {removed !== null && (
         <Dialog
           title="Delete policy"
@@ -109,7 +109,7 @@ export function Policies({ vhost }: { vhost: string }) {
           close={() => setRemoved(null)}
           run={async () => {
             await api.deletePolicy(vhost, removed.name, removed.operator);
-            tell(`The policy ${plain(removed.name)} was deleted.`);
+            onResult(`The policy ${plainText(removed.name)} was deleted.`);
           }}
         >
           <p>
@@ -135,11 +135,11 @@ interface FormProps {
   policy: Partial<Policy>;
   /** An explanation to show if the policy is for a single queue. */
   about?: string;
-  tell: (what: string) => void;
+  onResult: (what: string) => void;
   close: () => void;
 }
 
-export function PolicyForm({ vhost, policy, about, tell, close }: FormProps) {
+export function PolicyForm({ vhost, policy, about, onResult, close }: FormProps) {
   const isNew = policy.vhost === undefined;
   const run = async (fields: FormData) => {
     const name = isNew ? textOf(fields, "name") : policy.name!;
@@ -150,7 +150,7 @@ export function PolicyForm({ vhost, policy, about, tell, close }: FormProps) {
       definition: settingsOf(fields),
       operator: policy.operator ?? fields.has("operator"),
     });
-    tell(isNew ? `The policy ${plain(name)} is in effect.` : `The policy ${plain(name)} was updated.`);
+    onResult(isNew ? `The policy ${plainText(name)} is in effect.` : `The policy ${plainText(name)} was updated.`);
   };
   return (
     <Dialog title={isNew ? "New policy" : "Edit policy"} action={isNew ? "Create" : "Save"} close={close} run={run}>

@@ -1,7 +1,7 @@
 import { api } from "./api";
 import { Dialog } from "./dialog";
-import { textOf, typedLines } from "./forms";
-import { counted } from "./format";
+import { textOf, parseTypedLines } from "./forms";
+import { pluralize } from "./format";
 import { Text } from "./text";
 
 interface Props {
@@ -9,12 +9,12 @@ interface Props {
   exchange: string;
   /** A fixed routing key, which is the name of the target queue. */
   routingKey?: string;
-  tell: (what: string) => void;
+  onResult: (what: string) => void;
   close: () => void;
 }
 
 /** The dialog for publishing one message. */
-export function Publish({ vhost, exchange, routingKey, tell, close }: Props) {
+export function Publish({ vhost, exchange, routingKey, onResult, close }: Props) {
   const run = async (fields: FormData) => {
     const text = (name: string) => textOf(fields, name);
     const contentType = text("contentType");
@@ -22,11 +22,11 @@ export function Publish({ vhost, exchange, routingKey, tell, close }: Props) {
       exchange,
       routingKey: routingKey ?? text("routingKey"),
       payload: text("payload"),
-      headers: typedLines(text("headers")),
+      headers: parseTypedLines(text("headers")),
       persistent: fields.has("persistent"),
       ...(contentType === "" ? {} : { contentType }),
     });
-    tell(queues === 0 ? "The message was not routed to any queue and was dropped." : `Published to ${counted(queues, "queue")}.`);
+    onResult(queues === 0 ? "The message was not routed to any queue and was dropped." : `Published to ${pluralize(queues, "queue")}.`);
   };
   return (
     <Dialog title="Publish a message" action="Publish" close={close} run={run}>

@@ -1,30 +1,30 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import { link, linkBack } from "./address";
-import { api, Refusal, type Consumer, type Policy, type Queue as OneQueue } from "./api";
+import { link, linkBack } from "./hash-router";
+import { api, ApiError, type Consumer, type Policy, type Queue as QueueInfo } from "./api";
 import { Bindings } from "./bindings";
 import { Dialog } from "./dialog";
-import { ago, bytes, count, counted, span } from "./format";
-import { useFollowed } from "./followed";
+import { ago, bytes, count, pluralize, span } from "./format";
+import { usePolled } from "./polling";
 import { live, useLive } from "./live";
 import { Messages } from "./messages";
 import { Tile } from "./overview";
-import { FIRST, useTop } from "./pages";
+import { FIRST_PAGE, useScrollToTop } from "./paging";
 import { Plot } from "./plot";
 import { PolicyForm } from "./policies";
 import { Publish } from "./publish";
 import { perSecond, Tags } from "./queues";
-import { FieldTable, Text, plain } from "./text";
-import { Told } from "./told";
+import { FieldTable, Text, plainText } from "./text";
+import { StatusMessage } from "./status-message";
 
-const EVERY_MS = 1_000;
-const SLOWLY_MS = 3_000;
+const POLL_INTERVAL_MS = 1_000;
+const SLOW_POLL_INTERVAL_MS = 3_000;
 const HISTORY = 300;
-const MOVED_AT_ONCE = 10_000;
+const MOVE_BATCH_SIZE = 10_000;
 
-type Sample = OneQueue & { atMs: number };
+type Sample = QueueInfo & { atMs: number };
 
 /** Collects samples of a queue's stats while the page is open. */
-function useHistory(queue: OneQueue | null): Sample[] {
+function useHistory(queue: QueueInfo | null): Sample[] {
   const [history, setHistory] = useState<Sample[]>([]);
   useEffect(() => {
     if (queue !== null) {
@@ -34,18 +34,18 @@ function useHistory(queue: OneQueue | null): Sample[] {
   return history;
 }
 
-type Asked = "" | "limits" | "purge" | "delete" | "move" | "publish";
+type OpenDialog = "" | "limits" | "purge" | "delete" | "move" | "publish";
 
 /** Shows a queue with its stats, messages and actions. */
 export function Queue({ vhost, name }: { vhost: string; name: string }) {
-  useTop();
+  useScrollToTop();
   useLive();
-  const { value: queue, gone } = useFollowed(`queue ${vhost}/${name}`, () => api.queue(vhost, name), 0, EVERY_MS);
+  const { value: queue, notFound } = usePolled(`queue ${vhost}/${name}`, () => api.queue(vhost, name), 0, POLL_INTERVAL_MS);
   const history = useHistory(queue);
-  const [asked, setAsked] = useState<Asked>("");
-  const [told, setTold] = useState("");
-  const close = () => setAsked("");
-  const may = live.mayChange;
+  const [openDialog, setOpenDialog] = useState<OpenDialog>("");
+  const [statusText, setStatusText] = useState("");
+  const close = () => setOpenDialog("");
+  const canWrite = live.canWrite;
   return (
     <div class="listing">
       <a class="up" href={linkBack("queues", vhost)}>
@@ -61,27 +61,27 @@ export function Queue({ vhost, name }: { vhost: string; name: string }) {
             <Tags queue={queue} />
           </p>
         )}
-        {queue !== null && may && !gone && (
+        {queue !== null && canWrite && !notFound && (
           <div class="buttons">
-            <button type="button" onClick={() => setAsked("publish")}>
+            <button type="button" onClick={() => setOpenDialog("publish")}>
               Publish…
             </button>
             {!queue.exclusive && (
               <>
-                <button type="button" onClick={() => setAsked("limits")}>
+                <button type="button" onClick={() => setOpenDialog("limits")}>
                   Edit limits…
                 </button>
                 {queue.type !== "stream" && (
                   <>
-                    <button type="button" onClick={() => setAsked("move")}>
+                    <button type="button" onClick={() => setOpenDialog("move")}>
                       Move messages…
                     </button>
-                    <button type="button" class="danger" onClick={() => setAsked("purge")}>
+                    <button type="button" class="danger" onClick={() => setOpenDialog("purge")}>
                       Purge…
                     </button>
                   </>
                 )}
-                <button type="button" class="danger" onClick={() => setAsked("delete")}>
+                <button type="button" class="danger" onClick={() => setOpenDialog("delete")}>
                   Delete…
                 </button>
               </>
@@ -89,8 +89,8 @@ export function Queue({ vhost, name }: { vhost: string; name: string }) {
           </div>
         )}
       </div>
-      <Told text={told} />
-      {gone ? (
+      <StatusMessage text={statusText} />
+      {notFound ? (
         <p class="panel notice">This queue does not exist.</p>
       ) : (
         queue !== null && (
@@ -99,19 +99,19 @@ export function Queue({ vhost, name }: { vhost: string; name: string }) {
             <Plots history={history} />
             <div class="columns">
               <Consumers queue={queue} />
-              <BindingsOf queue={queue} tell={setTold} />
-              <Copies queue={queue} />
+              <BindingsOf queue={queue} onResult={setStatusText} />
+              <Replicas queue={queue} />
               <Settings queue={queue} />
             </div>
-            {may && <Messages queue={queue} />}
+            {canWrite && <Messages queue={queue} />}
           </>
         )
       )}
-      {asked === "publish" && queue !== null && (
-        <Publish vhost={vhost} exchange="" routingKey={name} tell={setTold} close={close} />
+      {openDialog === "publish" && queue !== null && (
+        <Publish vhost={vhost} exchange="" routingKey={name} onResult={setStatusText} close={close} />
       )}
-      {asked === "limits" && queue !== null && <Limits queue={queue} tell={setTold} close={close} />}
-      {asked === "purge" && queue !== null && (
+      {openDialog === "limits" && queue !== null && <Limits queue={queue} onResult={setStatusText} close={close} />}
+      {openDialog === "purge" && queue !== null && (
         <Dialog
           title="Purge queue"
           action="Purge"
@@ -119,16 +119,16 @@ export function Queue({ vhost, name }: { vhost: string; name: string }) {
           close={close}
           run={async () => {
             const { messages } = await api.purgeQueue(vhost, name);
-            setTold(`${counted(messages, "message")} purged.`);
+            setStatusText(`${pluralize(messages, "message")} purged.`);
           }}
         >
           <p>
-            {counted(queue.ready, "ready message")} in the queue <Text value={name} /> will be deleted. Unacked messages
+            {pluralize(queue.ready, "ready message")} in the queue <Text value={name} /> will be deleted. Unacked messages
             are kept.
           </p>
         </Dialog>
       )}
-      {asked === "delete" && queue !== null && (
+      {openDialog === "delete" && queue !== null && (
         <Dialog
           title="Delete queue"
           action="Delete"
@@ -140,24 +140,24 @@ export function Queue({ vhost, name }: { vhost: string; name: string }) {
           }}
         >
           <p>
-            The queue <Text value={name} /> will be deleted with its bindings and {counted(queue.ready + queue.unacked, "message")}.
-            {queue.consumers > 0 && ` ${counted(queue.consumers, "consumer")} will be cancelled.`}
+            The queue <Text value={name} /> will be deleted with its bindings and {pluralize(queue.ready + queue.unacked, "message")}.
+            {queue.consumers > 0 && ` ${pluralize(queue.consumers, "consumer")} will be cancelled.`}
           </p>
         </Dialog>
       )}
-      {asked === "move" && queue !== null && <Move queue={queue} tell={setTold} close={close} />}
+      {openDialog === "move" && queue !== null && <Move queue={queue} onResult={setStatusText} close={close} />}
     </div>
   );
 }
 
-function Tiles({ queue }: { queue: OneQueue }) {
-  const waits = queue.ready > 0 && queue.consumers === 0 && queue.type !== "stream";
+function Tiles({ queue }: { queue: QueueInfo }) {
+  const isUnconsumed = queue.ready > 0 && queue.consumers === 0 && queue.type !== "stream";
   return (
     <dl class="tiles panel">
       <Tile name="Ready" value={count(queue.ready)} note={lag(queue)} />
       <Tile name="Unacked" value={count(queue.unacked)} />
       <Tile name="Size" value={bytes(queue.bytes)} />
-      <Tile name="Consumers" value={count(queue.consumers)} warn={waits} />
+      <Tile name="Consumers" value={count(queue.consumers)} warn={isUnconsumed} />
       <Tile name="Published" value={perSecond(queue.publishRate)} note={`${count(queue.published)} total`} />
       <Tile name="Acked" value={perSecond(queue.ackRate)} note={`${count(queue.acked)} total`} />
       {queue.type !== "stream" && <Tile name="Redelivered" value={count(queue.redelivered)} />}
@@ -170,7 +170,7 @@ function Tiles({ queue }: { queue: OneQueue }) {
 /**
  * Estimates when the backlog will be empty at the current rates. A stream keeps consumed messages.
  */
-function lag(queue: OneQueue): string {
+function lag(queue: QueueInfo): string {
   if (queue.type === "stream") {
     return "retained";
   }
@@ -189,14 +189,14 @@ function Plots({ history }: { history: Sample[] }) {
         {history.length < HISTORY && <small>recorded while this page is open</small>}
       </h2>
       <div class="plots four">
-        <Plot title="Ready" hint="Messages ready for delivery" history={history} value={(s) => s.ready} format={count} atLeast={10} />
+        <Plot title="Ready" hint="Messages ready for delivery" history={history} value={(s) => s.ready} format={count} minScale={10} />
         <Plot
           title="Unacked"
           hint="Messages delivered but not yet acknowledged"
           history={history}
           value={(s) => s.unacked}
           format={count}
-          atLeast={10}
+          minScale={10}
         />
         <Plot
           title="Published"
@@ -204,7 +204,7 @@ function Plots({ history }: { history: Sample[] }) {
           history={history}
           value={(s) => s.publishRate}
           format={perSecond}
-          atLeast={1}
+          minScale={1}
         />
         <Plot
           title="Delivered"
@@ -212,19 +212,19 @@ function Plots({ history }: { history: Sample[] }) {
           history={history}
           value={(s) => s.deliverRate}
           format={perSecond}
-          atLeast={1}
+          minScale={1}
         />
       </div>
     </>
   );
 }
 
-function Consumers({ queue }: { queue: OneQueue }) {
-  const { value } = useFollowed(
+function Consumers({ queue }: { queue: QueueInfo }) {
+  const { value } = usePolled(
     `consumers ${queue.vhost}/${queue.name}`,
-    () => api.consumers(queue.vhost, queue.name, FIRST),
+    () => api.consumers(queue.vhost, queue.name, FIRST_PAGE),
     0,
-    SLOWLY_MS,
+    SLOW_POLL_INTERVAL_MS,
   );
   if (value === null) {
     return null;
@@ -295,12 +295,12 @@ function ConsumerRow({ consumer, stream }: { consumer: Consumer; stream: boolean
   );
 }
 
-function BindingsOf({ queue, tell }: { queue: OneQueue; tell: (what: string) => void }) {
-  const { value } = useFollowed(
+function BindingsOf({ queue, onResult }: { queue: QueueInfo; onResult: (what: string) => void }) {
+  const { value } = usePolled(
     `bindings to ${queue.vhost}/${queue.name}`,
-    () => api.bindingsTo(queue.vhost, queue.name, false, FIRST),
+    () => api.bindingsTo(queue.vhost, queue.name, false, FIRST_PAGE),
     0,
-    EVERY_MS,
+    POLL_INTERVAL_MS,
   );
   return value === null ? null : (
     <Bindings
@@ -309,19 +309,19 @@ function BindingsOf({ queue, tell }: { queue: OneQueue; tell: (what: string) => 
       none="No bindings. Only the default exchange routes to this queue, by its name."
       bindings={value}
       other="source"
-      tell={tell}
+      onResult={onResult}
       {...(queue.exclusive ? {} : { bind: { destination: queue.name, toExchange: false } })}
     />
   );
 }
 
 /** Shows the queue's leader and replicas in a cluster. */
-function Copies({ queue }: { queue: OneQueue }) {
+function Replicas({ queue }: { queue: QueueInfo }) {
   const members = queue.members;
   if (members === undefined) {
     return null;
   }
-  const away = members.filter((node) => !(queue.online ?? []).includes(node));
+  const down = members.filter((node) => !(queue.online ?? []).includes(node));
   return (
     <section aria-label="Replicas">
       <h2>Replicas</h2>
@@ -330,7 +330,7 @@ function Copies({ queue }: { queue: OneQueue }) {
           fields={{
             leader: queue.leader ?? "none",
             replicas: members.join(", "),
-            ...(away.length === 0 ? {} : { down: away.join(", ") }),
+            ...(down.length === 0 ? {} : { down: down.join(", ") }),
           }}
         />
       </div>
@@ -338,8 +338,8 @@ function Copies({ queue }: { queue: OneQueue }) {
   );
 }
 
-function Settings({ queue }: { queue: OneQueue }) {
-  const settings = inWords(queue.settings ?? {});
+function Settings({ queue }: { queue: QueueInfo }) {
+  const settings = labelSettings(queue.settings ?? {});
   const declared = queue.arguments;
   const policies = {
     ...(queue.policy === "" ? {} : { policy: queue.policy }),
@@ -368,17 +368,17 @@ function Settings({ queue }: { queue: OneQueue }) {
 }
 
 const LIMITS: Record<string, [string, (n: number) => string]> = {
-  messageTtlMs: ["Message TTL", lasting],
-  expiresMs: ["Expires when unused for", lasting],
+  messageTtlMs: ["Message TTL", exactDuration],
+  expiresMs: ["Expires when unused for", exactDuration],
   maxLength: ["Max length (ready messages)", count],
   maxBytes: ["Max length (ready bytes)", (n) => bytes(n)],
   maxPriority: ["Max priority", count],
-  deliveryLimit: ["Delivery limit", (n) => counted(n, "failed delivery", "failed deliveries")],
-  maxAgeMs: ["Max age", lasting],
-  consumerTimeoutMs: ["Consumer timeout", (n) => (n === 0 ? "no limit" : lasting(n))],
+  deliveryLimit: ["Delivery limit", (n) => pluralize(n, "failed delivery", "failed deliveries")],
+  maxAgeMs: ["Max age", exactDuration],
+  consumerTimeoutMs: ["Consumer timeout", (n) => (n === 0 ? "no limit" : exactDuration(n))],
 };
 
-const WORDS: Record<string, string> = {
+const SETTING_LABELS: Record<string, string> = {
   overflow: "Overflow behaviour",
   deadLetterExchange: "Dead letter exchange",
   deadLetterRoutingKey: "Dead letter routing key",
@@ -386,27 +386,27 @@ const WORDS: Record<string, string> = {
 };
 
 /** Formats a duration exactly: `3 s`, not `3.0 s`. */
-function lasting(ms: number): string {
+function exactDuration(ms: number): string {
   return ms % 1_000 !== 0 || ms === 0 ? `${count(ms)} ms` : span(ms);
 }
 
 /** Labels and formats the effective settings. An unknown setting keeps its API name. */
-function inWords(settings: Record<string, unknown>): Record<string, unknown> {
-  const words: Record<string, unknown> = {};
+function labelSettings(settings: Record<string, unknown>): Record<string, unknown> {
+  const labelled: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(settings)) {
     const limit = LIMITS[name];
     if (limit !== undefined && typeof value === "number") {
-      words[limit[0]] = limit[1](value);
+      labelled[limit[0]] = limit[1](value);
     } else {
-      words[WORDS[name] ?? name] = name === "deadLetterExchange" && value === "" ? "(default)" : value;
+      labelled[SETTING_LABELS[name] ?? name] = name === "deadLetterExchange" && value === "" ? "(default)" : value;
     }
   }
-  return words;
+  return labelled;
 }
 
 /** Creates or edits a policy for this queue only, because a queue's arguments are immutable. */
-function Limits({ queue, tell, close }: { queue: OneQueue; tell: (what: string) => void; close: () => void }) {
-  const { value: policies } = useFollowed("policies of " + queue.vhost, () => api.policies(queue.vhost), 0);
+function Limits({ queue, onResult, close }: { queue: QueueInfo; onResult: (what: string) => void; close: () => void }) {
+  const { value: policies } = usePolled("policies of " + queue.vhost, () => api.policies(queue.vhost), 0);
   if (policies === null) {
     return null;
   }
@@ -420,8 +420,8 @@ function Limits({ queue, tell, close }: { queue: OneQueue; tell: (what: string) 
     ? "This policy applies only to this queue."
     : present === undefined
       ? "A queue's arguments cannot change, so this creates a policy for this queue only. If both set a limit, the lower one applies."
-      : `The policy ${plain(present.name)} also applies to other queues. The new policy starts as a copy of it and takes precedence for this queue only.`;
-  return <PolicyForm vhost={queue.vhost} policy={policy} about={about} tell={tell} close={close} />;
+      : `The policy ${plainText(present.name)} also applies to other queues. The new policy starts as a copy of it and takes precedence for this queue only.`;
+  return <PolicyForm vhost={queue.vhost} policy={policy} about={about} onResult={onResult} close={close} />;
 }
 
 /** Returns an unused policy name based on the queue's name, so that no policy is overwritten. */
@@ -435,18 +435,18 @@ function freeName(queue: string, policies: Policy[]): string {
 }
 
 /** Moves messages to another queue. For dead letters, it suggests their original queue. */
-function Move({ queue, tell, close }: { queue: OneQueue; tell: (what: string) => void; close: () => void }) {
+function Move({ queue, onResult, close }: { queue: QueueInfo; onResult: (what: string) => void; close: () => void }) {
   const [target, setTarget] = useState("");
-  const [died, setDied] = useState(false);
+  const [isDeadLetter, setIsDeadLetter] = useState(false);
   const [progress, setProgress] = useState("");
-  const ended = useRef(false);
+  const closed = useRef(false);
   useEffect(() => {
     api.peek(queue.vhost, queue.name, 1, 1).then(
       ({ items }) => {
         const from = items[0]?.headers?.["x-first-death-queue"];
         if (typeof from === "string" && from !== queue.name) {
           setTarget((now) => now || from);
-          setDied(true);
+          setIsDeadLetter(true);
         }
       },
       () => {
@@ -454,19 +454,19 @@ function Move({ queue, tell, close }: { queue: OneQueue; tell: (what: string) =>
       },
     );
     return () => {
-      ended.current = true;
+      closed.current = true;
     };
   }, []);
   const run = async (fields: FormData) => {
-    const asked = Number(fields.get("limit") || Infinity);
-    let all = asked;
+    const openDialog = Number(fields.get("limit") || Infinity);
+    let all = openDialog;
     let moved = 0;
     let stopped = "";
-    while (moved < all && stopped === "" && !ended.current) {
-      const part = await api.move(queue.vhost, queue.name, target, Math.min(MOVED_AT_ONCE, all - moved));
+    while (moved < all && stopped === "" && !closed.current) {
+      const part = await api.move(queue.vhost, queue.name, target, Math.min(MOVE_BATCH_SIZE, all - moved));
       // The ready count of the first call caps the total, so a message that returns is not moved
       // again.
-      all = moved === 0 ? Math.min(asked, part.ready) : all;
+      all = moved === 0 ? Math.min(openDialog, part.ready) : all;
       moved += part.moved;
       stopped = part.stopped;
       setProgress(`${count(moved)} of ${count(all)} moved`);
@@ -475,15 +475,15 @@ function Move({ queue, tell, close }: { queue: OneQueue; tell: (what: string) =>
       }
     }
     if (stopped !== "") {
-      throw new Refusal(409, `${counted(moved, "message")} moved before the move stopped: ${stopped}`);
+      throw new ApiError(409, `${pluralize(moved, "message")} moved before the move stopped: ${stopped}`);
     }
-    tell(`${counted(moved, "message")} moved to ${plain(target)}.`);
+    onResult(`${pluralize(moved, "message")} moved to ${plainText(target)}.`);
   };
   return (
     <Dialog title="Move messages" action="Move" close={close} run={run}>
       <p>
         Moves messages from the head of <Text value={queue.name} />, in order and unchanged.
-        {died && " The first message is a dead letter, so its original queue is filled in as the target."}
+        {isDeadLetter && " The first message is a dead letter, so its original queue is filled in as the target."}
       </p>
       <label>
         Target queue

@@ -1,33 +1,33 @@
 import { useState } from "preact/hooks";
-import { link } from "./address";
+import { link } from "./hash-router";
 import { api, type Queue } from "./api";
-import { bytes, count, counted, figure } from "./format";
-import { useFollowed } from "./followed";
+import { bytes, count, pluralize, figure } from "./format";
+import { usePolled } from "./polling";
 import { live, useLive } from "./live";
 import { NewQueue } from "./new-queue";
-import { Heading, Pager, usePart, Vhosts } from "./pages";
-import { SpanTitle, usePast } from "./past";
+import { SortableHeading, Pager, useListControls, VhostSelector } from "./paging";
+import { TimeRangeTitle, useMetricHistory } from "./time-range";
 import { Plot } from "./plot";
-import { Search, walkRows } from "./search";
+import { Search, onRowKeyDown } from "./search";
 import { Text } from "./text";
-import { Told } from "./told";
+import { StatusMessage } from "./status-message";
 
-const EVERY_MS = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 
 export const perSecond = (n: number) => figure(n) + "/s";
 
 /** Lists the queues of a virtual host with their current stats. */
 export function Queues({ vhost }: { vhost: string }) {
   const { overview } = useLive();
-  const past = usePast();
-  const [asked, setAsked] = useState(false);
-  const [told, setTold] = useState("");
-  const list = usePart("name");
-  const { value: page, gone, problem } = useFollowed(
+  const metrics = useMetricHistory();
+  const [openDialog, setOpenDialog] = useState(false);
+  const [statusText, setStatusText] = useState("");
+  const list = useListControls("name");
+  const { value: page, notFound, problem } = usePolled(
     "queues " + JSON.stringify([vhost, list.part]),
     () => api.queues(vhost, list.part),
     0,
-    EVERY_MS,
+    POLL_INTERVAL_MS,
   );
   return (
     <div class="listing">
@@ -35,56 +35,56 @@ export function Queues({ vhost }: { vhost: string }) {
         <h1>Queues</h1>
         {overview !== null && (
           <p>
-            {counted(overview.messaging.queues, "queue")}, {counted(overview.messaging.consumers, "consumer")},{" "}
-            {counted(overview.messaging.ready, "message")} ready
+            {pluralize(overview.messaging.queues, "queue")}, {pluralize(overview.messaging.consumers, "consumer")},{" "}
+            {pluralize(overview.messaging.ready, "message")} ready
           </p>
         )}
-        <Vhosts page={["queues"]} vhost={vhost} />
+        <VhostSelector page={["queues"]} vhost={vhost} />
         <Search label="Find a queue" value={list.part.name} onInput={list.find} />
-        {live.mayChange && !gone && (
-          <button type="button" onClick={() => setAsked(true)}>
+        {live.canWrite && !notFound && (
+          <button type="button" onClick={() => setOpenDialog(true)}>
             New queue…
           </button>
         )}
       </div>
-      {asked && <NewQueue vhost={vhost} tell={setTold} close={() => setAsked(false)} />}
-      <Told text={told} />
-      <SpanTitle />
+      {openDialog && <NewQueue vhost={vhost} onResult={setStatusText} close={() => setOpenDialog(false)} />}
+      <StatusMessage text={statusText} />
+      <TimeRangeTitle />
       <div class="plots four">
         <Plot
           title="Ready"
           hint="Messages ready for delivery in all queues"
-          {...past}
+          {...metrics}
           value={(s) => s.ready}
           format={count}
-          atLeast={10}
+          minScale={10}
         />
         <Plot
           title="Unacked"
           hint="Messages delivered but not yet acknowledged"
-          {...past}
+          {...metrics}
           value={(s) => s.unacked}
           format={count}
-          atLeast={10}
+          minScale={10}
         />
         <Plot
           title="Published"
           hint="Messages accepted by queues; a message routed to three queues counts three times"
-          {...past}
+          {...metrics}
           value={(s) => s.publishedPerS}
           format={perSecond}
-          atLeast={1}
+          minScale={1}
         />
         <Plot
           title="Delivered"
           hint="Messages delivered to consumers"
-          {...past}
+          {...metrics}
           value={(s) => s.deliveredPerS}
           format={perSecond}
-          atLeast={1}
+          minScale={1}
         />
       </div>
-      {gone ? (
+      {notFound ? (
         <p class="panel notice">This virtual host does not exist.</p>
       ) : problem !== "" ? (
         <p class="panel notice">{problem}</p>
@@ -95,18 +95,18 @@ export function Queues({ vhost }: { vhost: string }) {
       ) : (
         <div class="list">
           <div class="panel scroll">
-            <table class="stacks" onKeyDown={walkRows}>
+            <table class="stacks" onKeyDown={onRowKeyDown}>
               <thead>
                 <tr>
-                  <Heading list={list} by="name">Queue</Heading>
-                  <Heading list={list} by="type">Type</Heading>
-                  <Heading list={list} by="ready" number>Ready</Heading>
-                  <Heading list={list} by="unacked" number>Unacked</Heading>
-                  <Heading list={list} by="bytes" number>Size</Heading>
-                  <Heading list={list} by="consumers" number>Consumers</Heading>
-                  <Heading list={list} by="publishRate" number>Published</Heading>
-                  <Heading list={list} by="deliverRate" number>Delivered</Heading>
-                  <Heading list={list} by="ackRate" number>Acked</Heading>
+                  <SortableHeading list={list} by="name">Queue</SortableHeading>
+                  <SortableHeading list={list} by="type">Type</SortableHeading>
+                  <SortableHeading list={list} by="ready" number>Ready</SortableHeading>
+                  <SortableHeading list={list} by="unacked" number>Unacked</SortableHeading>
+                  <SortableHeading list={list} by="bytes" number>Size</SortableHeading>
+                  <SortableHeading list={list} by="consumers" number>Consumers</SortableHeading>
+                  <SortableHeading list={list} by="publishRate" number>Published</SortableHeading>
+                  <SortableHeading list={list} by="deliverRate" number>Delivered</SortableHeading>
+                  <SortableHeading list={list} by="ackRate" number>Acked</SortableHeading>
                 </tr>
               </thead>
               <tbody>
@@ -116,7 +116,7 @@ export function Queues({ vhost }: { vhost: string }) {
               </tbody>
             </table>
           </div>
-          <Pager page={page} turn={list.turn} />
+          <Pager page={page} goToPage={list.goToPage} />
         </div>
       )}
     </div>

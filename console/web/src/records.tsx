@@ -1,17 +1,17 @@
 import { Fragment } from "preact";
 import { useState } from "preact/hooks";
-import { sentence } from "./dialog";
+import { errorMessage } from "./dialog";
 import { Choice, Field, textOf } from "./forms";
-import { bytes, count, moment } from "./format";
+import { bytes, count, dateTime } from "./format";
 import { indented } from "./json";
-import { walkRows } from "./search";
+import { onRowKeyDown } from "./search";
 import { FieldTable, Payload, Text } from "./text";
-import { type LogRecord, type OneTopic, topicApi } from "./topic-api";
+import { type LogRecord, type TopicDetails, topicApi } from "./topic-api";
 
-const AT_ONCE = 50;
+const PAGE_SIZE = 50;
 const SHOWN_BYTES = 16 << 10;
 
-interface Seen {
+interface RecordPage {
   items: LogRecord[];
   next: number;
   partition: number;
@@ -19,20 +19,20 @@ interface Seen {
 }
 
 /** Browses the records of one partition from a given position, without affecting consumers. */
-export function Records({ topic }: { topic: OneTopic }) {
-  const [seen, setSeen] = useState<Seen | null>(null);
+export function Records({ topic }: { topic: TopicDetails }) {
+  const [result, setResult] = useState<RecordPage | null>(null);
   const [problem, setProblem] = useState("");
   const [open, setOpen] = useState<number | null>(null);
-  const look = async (partition: number, from: string, key: string) => {
+  const browse = async (partition: number, from: string, key: string) => {
     setProblem("");
     setOpen(null);
     try {
-      setSeen({ ...(await topicApi.records(topic.name, partition, from, key, AT_ONCE, SHOWN_BYTES)), partition, key });
+      setResult({ ...(await topicApi.records(topic.name, partition, from, key, PAGE_SIZE, SHOWN_BYTES)), partition, key });
     } catch (failure) {
-      setProblem(sentence(failure));
+      setProblem(errorMessage(failure));
     }
   };
-  const end = seen === null ? 0 : (topic.partitions[seen.partition]?.end ?? 0);
+  const end = result === null ? 0 : (topic.partitions[result.partition]?.end ?? 0);
   return (
     <section aria-label="Records">
       <h2>Records</h2>
@@ -41,7 +41,7 @@ export function Records({ topic }: { topic: OneTopic }) {
         onSubmit={(event) => {
           event.preventDefault();
           const fields = new FormData(event.currentTarget);
-          void look(Number(textOf(fields, "partition")), textOf(fields, "from").trim() || "latest", textOf(fields, "key"));
+          void browse(Number(textOf(fields, "partition")), textOf(fields, "from").trim() || "latest", textOf(fields, "key"));
         }}
       >
         <Choice
@@ -50,7 +50,7 @@ export function Records({ topic }: { topic: OneTopic }) {
           value="0"
           choices={Object.fromEntries(topic.partitions.map((each) => [String(each.partition), String(each.partition)]))}
         />
-        <Field label="From" name="from" value="latest" offers={["latest", "earliest"]} note="latest, earliest, an offset, or a time such as 2026-12-24T18:00:00Z" />
+        <Field label="From" name="from" value="latest" suggestions={["latest", "earliest"]} note="latest, earliest, an offset, or a time such as 2026-12-24T18:00:00Z" />
         <Field label="Key" name="key" placeholder="any" />
         <div class="buttons">
           <button type="submit">Browse</button>
@@ -61,13 +61,13 @@ export function Records({ topic }: { topic: OneTopic }) {
           {problem}
         </p>
       )}
-      {seen !== null && (
+      {result !== null && (
         <>
-          {seen.items.length === 0 ? (
-            <p class="panel notice">No matching records before offset {count(seen.next)}.</p>
+          {result.items.length === 0 ? (
+            <p class="panel notice">No matching records before offset {count(result.next)}.</p>
           ) : (
             <div class="panel scroll">
-              <table class="stacks" onKeyDown={walkRows}>
+              <table class="stacks" onKeyDown={onRowKeyDown}>
                 <thead>
                   <tr>
                     <th scope="col" class="number">Offset</th>
@@ -78,16 +78,16 @@ export function Records({ topic }: { topic: OneTopic }) {
                   </tr>
                 </thead>
                 <tbody>
-                  {seen.items.map((each) => (
+                  {result.items.map((each) => (
                     <Row key={each.offset} record={each} open={open === each.offset} toggle={() => setOpen(open === each.offset ? null : each.offset)} />
                   ))}
                 </tbody>
               </table>
             </div>
           )}
-          {seen.next < end && (
-            <button type="button" onClick={() => void look(seen.partition, String(seen.next), seen.key)}>
-              Continue from offset {count(seen.next)}
+          {result.next < end && (
+            <button type="button" onClick={() => void browse(result.partition, String(result.next), result.key)}>
+              Continue from offset {count(result.next)}
             </button>
           )}
         </>
@@ -115,7 +115,7 @@ function Row({ record, open, toggle }: { record: LogRecord; open: boolean; toggl
           </button>
         </th>
         <td class="name" data-label="key">{record.key === null ? <span class="faint">none</span> : <Text value={record.key} />}</td>
-        <td data-label="time">{moment(record.timeMs)}</td>
+        <td data-label="time">{dateTime(record.timeMs)}</td>
         <td class="number">{bytes(record.bytes)}</td>
       </tr>
       {open && (

@@ -1,23 +1,23 @@
 import { useEffect } from "preact/hooks";
-import { linkAs, usePlace, useServiceLink } from "./address";
+import { linkWithParams, useHashLocation, useServiceLink } from "./hash-router";
 import { api, type Page, type Protection, type Service } from "./api";
-import { Changes } from "./changes";
-import { count, counted } from "./format";
-import { useFollowed } from "./followed";
+import { Changes } from "./registry-changes";
+import { count, pluralize } from "./format";
+import { usePolled } from "./polling";
 import { Instances } from "./instances";
 import { live, useLive } from "./live";
-import { Held, heldScopes, NoService } from "./notices";
-import { Heading, Pager, partOf, usePart, type PartOf } from "./pages";
-import { Search, walkRows } from "./search";
+import { ProtectionBanner, protectedScopes, NoService } from "./banners";
+import { SortableHeading, Pager, pageOf, useListControls, type ListControls } from "./paging";
+import { Search, onRowKeyDown } from "./search";
 import { Subscribers } from "./subscribers";
-import { plain, Text } from "./text";
+import { plainText, Text } from "./text";
 
 export function Registry({ selected }: { selected: string | null }) {
   const { overview, protection, epoch, namespace } = useLive();
-  const asked = usePlace().shown.get("namespace");
-  const list = usePart("name");
-  const { value: services } = useFollowed("services of " + namespace, () => api.services(namespace), epoch);
-  useEffect(() => live.choose(asked ?? live.home), [asked]);
+  const requested = useHashLocation().params.get("namespace");
+  const list = useListControls("name");
+  const { value: services } = usePolled("services of " + namespace, () => api.services(namespace), epoch);
+  useEffect(() => live.choose(requested ?? live.home), [requested]);
   useEffect(() => {
     if (selected !== null && innerWidth < 900) {
       scrollTo(0, 0);
@@ -26,7 +26,7 @@ export function Registry({ selected }: { selected: string | null }) {
   if (overview === null || protection === null || services === null) {
     return null;
   }
-  const page = partOf(services, list.part, (each) => [each.service], {
+  const page = pageOf(services, list.part, (each) => [each.service], {
     name: (each) => each.service,
     up: (each) => each.up,
     all: (each) => each.instances,
@@ -37,13 +37,13 @@ export function Registry({ selected }: { selected: string | null }) {
       <div class={selected === null ? "title" : "title chosen"}>
         <h1>Registry</h1>
         <p>
-          {counted(services.length, "service")}, {counted(sum(services, "instances"), "instance")},{" "}
+          {pluralize(services.length, "service")}, {pluralize(sum(services, "instances"), "instance")},{" "}
           {count(sum(services, "up"))} up
         </p>
         <Namespaces />
         <Search label="Find a service" value={list.part.name} onInput={list.find} />
       </div>
-      <Held protection={protection} />
+      <ProtectionBanner protection={protection} />
       <div class={selected === null ? "split" : "split chosen"}>
         <div class="list">
           {services.length === 0 ? (
@@ -84,12 +84,12 @@ function Namespaces() {
         value={namespace}
         onChange={(event) => {
           const chosen = event.currentTarget.value;
-          location.hash = linkAs({ namespace: chosen === live.home ? "" : chosen }, "registry");
+          location.hash = linkWithParams({ namespace: chosen === live.home ? "" : chosen }, "registry");
         }}
       >
         {namespaces.map((each) => (
           <option key={each} value={each}>
-            {plain(each)}
+            {plainText(each)}
           </option>
         ))}
       </select>
@@ -98,7 +98,7 @@ function Namespaces() {
 }
 
 interface ServicesProps {
-  list: PartOf;
+  list: ListControls;
   page: Page<Service>;
   selected: string | null;
   protection: Protection;
@@ -108,25 +108,25 @@ function Services({ list, page, selected, protection }: ServicesProps) {
   const { namespace } = useLive();
   const to = useServiceLink();
   const held = new Set(
-    heldScopes(protection)
+    protectedScopes(protection)
       .filter((scope) => scope !== protection.global && scope.namespace === namespace)
       .map((scope) => scope.name),
   );
   return (
     <>
       <div class="panel">
-        <table onKeyDown={walkRows}>
+        <table onKeyDown={onRowKeyDown}>
           <thead>
             <tr>
-              <Heading list={list} by="name">
+              <SortableHeading list={list} by="name">
                 Service
-              </Heading>
-              <Heading list={list} by="up" number>
+              </SortableHeading>
+              <SortableHeading list={list} by="up" number>
                 Up
-              </Heading>
-              <Heading list={list} by="all" number>
+              </SortableHeading>
+              <SortableHeading list={list} by="all" number>
                 Total
-              </Heading>
+              </SortableHeading>
             </tr>
           </thead>
           <tbody>
@@ -145,7 +145,7 @@ function Services({ list, page, selected, protection }: ServicesProps) {
           </tbody>
         </table>
       </div>
-      <Pager page={page} turn={list.turn} />
+      <Pager page={page} goToPage={list.goToPage} />
     </>
   );
 }

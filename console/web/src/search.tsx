@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 
 /** Debounces URL updates, because browsers limit their rate. */
-const PAUSE_MS = 120;
+const DEBOUNCE_MS = 120;
 
 interface Props {
   label: string;
@@ -15,12 +15,12 @@ interface Props {
 export function Search({ label, value, onInput, slash: isFirst = true }: Props) {
   const field = useRef<HTMLInputElement>(null);
   const [typed, setTyped] = useState(value);
-  const told = useRef(value);
+  const lastValue = useRef(value);
   const timer = useRef(0);
   useEffect(() => {
-    if (value !== told.current) {
+    if (value !== lastValue.current) {
       // The value was changed by the Back button or a link.
-      told.current = value;
+      lastValue.current = value;
       setTyped(value);
     }
   }, [value]);
@@ -29,9 +29,9 @@ export function Search({ label, value, onInput, slash: isFirst = true }: Props) 
     setTyped(text);
     clearTimeout(timer.current);
     timer.current = setTimeout(() => {
-      told.current = text;
+      lastValue.current = text;
       onInput(text);
-    }, PAUSE_MS);
+    }, DEBOUNCE_MS);
   };
   useEffect(() => {
     if (!isFirst) {
@@ -75,7 +75,7 @@ export function Search({ label, value, onInput, slash: isFirst = true }: Props) 
 }
 
 /** Moves the focus between a table's row links with the arrow keys, Home and End. */
-export function walkRows(event: KeyboardEvent & { currentTarget: HTMLElement }) {
+export function onRowKeyDown(event: KeyboardEvent & { currentTarget: HTMLElement }) {
   const stops = [...event.currentTarget.querySelectorAll<HTMLElement>("[data-row]")];
   const at = stops.indexOf(document.activeElement as HTMLElement);
   const to = { ArrowDown: at + 1, ArrowUp: at - 1, Home: 0, End: stops.length - 1 }[event.key];

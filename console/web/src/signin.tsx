@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { Refusal } from "./api";
+import { ApiError } from "./api";
 import { live } from "./live";
 
 /** The sign-in form, shown when the node requires authentication. */
@@ -14,7 +14,7 @@ export function SignIn() {
       await live.signIn(String(fields.get("user")), String(fields.get("password")));
     } catch (failure) {
       setProblem(
-        !(failure instanceof Refusal)
+        !(failure instanceof ApiError)
           ? "The node is not responding."
           : failure.status === 401
             ? "Incorrect user name or password."

@@ -1,22 +1,22 @@
-import { useServiceLink } from "./address";
+import { useServiceLink } from "./hash-router";
 import { api, type Subscriber } from "./api";
-import { count, counted, duration } from "./format";
-import { useFollowed } from "./followed";
+import { count, pluralize, duration } from "./format";
+import { usePolled } from "./polling";
 import { useLive } from "./live";
 import { Text } from "./text";
 
 const SHOWN = 50;
-const EVERY_MS = 2_000;
+const POLL_INTERVAL_MS = 2_000;
 
 /** Lists streaming protocol subscribers, largest lag first, optionally for one service. */
 export function Subscribers({ namespace, service }: { namespace: string; service: string | null }) {
   const { epoch } = useLive();
   const to = useServiceLink();
-  const { value } = useFollowed(
+  const { value } = usePolled(
     `subscribers of ${namespace}/${service ?? ""}`,
     () => api.subscribers(namespace, service ?? "", SHOWN),
     epoch,
-    EVERY_MS,
+    POLL_INTERVAL_MS,
   );
   if (value === null || value.subscriptions === 0) {
     // Eureka clients never subscribe, so having no subscribers is normal.
@@ -27,7 +27,7 @@ export function Subscribers({ namespace, service }: { namespace: string; service
       <h2>
         Subscribers
         <small>
-          {counted(value.subscriptions, "subscription")}
+          {pluralize(value.subscriptions, "subscription")}
           {value.behind > 0 && `, ${count(value.behind)} lagging`}
         </small>
       </h2>

@@ -6,9 +6,9 @@ const MARK = /\p{M}/u;
 /**
  * Long enough for any name, even one of only hidden characters. Truncated names could look alike.
  */
-const NAME = 8_000;
+const MAX_NAME_LENGTH = 8_000;
 /** No language needs more combining marks on one letter. More would cover adjacent lines. */
-const MOST_MARKS = 3;
+const MAX_MARKS = 3;
 const SHORT: Record<string, string> = { "\n": "\\n", "\r": "\\r", "\t": "\\t", "\0": "\\0" };
 
 /** A run of text, or the escape for a character that must not be rendered. */
@@ -22,7 +22,7 @@ function codeOf(character: string): string {
  * @param max the limit in displayed characters, so that escapes count at their full length
  * @param drawn control characters to render unescaped
  */
-function piecesOf(value: string, max: number, drawn: string): { pieces: Piece[]; cut: boolean } {
+function piecesOf(value: string, max: number, drawn: string): { pieces: Piece[]; truncated: boolean } {
   const pieces: Piece[] = [];
   let run = "";
   let marks = 0;
@@ -36,10 +36,10 @@ function piecesOf(value: string, max: number, drawn: string): { pieces: Piece[];
   for (const character of value) {
     if (taken >= max) {
       flush();
-      return { pieces, cut: true };
+      return { pieces, truncated: true };
     }
     marks = MARK.test(character) ? marks + 1 : 0;
-    if ((HIDDEN.test(character) && !drawn.includes(character)) || marks > MOST_MARKS) {
+    if ((HIDDEN.test(character) && !drawn.includes(character)) || marks > MAX_MARKS) {
       flush();
       const text = SHORT[character] ?? codeOf(character);
       pieces.push({ text, hidden: true });
@@ -50,7 +50,7 @@ function piecesOf(value: string, max: number, drawn: string): { pieces: Piece[];
     }
   }
   flush();
-  return { pieces, cut: false };
+  return { pieces, truncated: false };
 }
 
 function lengthOf(value: string): number {
@@ -65,10 +65,10 @@ function lengthOf(value: string): number {
  * Escapes untrusted text for places that allow no markup: window titles, tooltips and diagrams.
  * Hidden characters are shown as escapes, and the result is bidi-isolated.
  */
-export function plain(value: string, max = NAME): string {
-  const { pieces, cut } = piecesOf(value, max, "");
+export function plainText(value: string, max = MAX_NAME_LENGTH): string {
+  const { pieces, truncated } = piecesOf(value, max, "");
   const text = pieces.map((piece) => (piece.hidden ? `‹${piece.text}›` : piece.text)).join("");
-  return `\u2068${text}${cut ? "…" : ""}\u2069`;
+  return `\u2068${text}${truncated ? "…" : ""}\u2069`;
 }
 
 function drawn(pieces: Piece[]): ComponentChildren[] {
@@ -93,26 +93,26 @@ interface Props {
  * Renders an untrusted name, key or value. It cannot inject markup, hide characters or affect the
  * surrounding text.
  */
-export function Text({ value, max = NAME }: Props) {
+export function Text({ value, max = MAX_NAME_LENGTH }: Props) {
   if (value === "") {
     return <span class="faint">empty</span>;
   }
-  const { pieces, cut } = piecesOf(value, max, "");
+  const { pieces, truncated } = piecesOf(value, max, "");
   return (
-    <bdi title={cut ? plain(value, 1_000) : undefined}>
+    <bdi title={truncated ? plainText(value, 1_000) : undefined}>
       {drawn(pieces)}
-      {cut && <span class="faint">… ({lengthOf(value)} characters)</span>}
+      {truncated && <span class="faint">… ({lengthOf(value)} characters)</span>}
     </bdi>
   );
 }
 
 /** Renders a payload like `Text`, but keeps line breaks and tabs. */
 export function Payload({ value, max }: Props & { max: number }) {
-  const { pieces, cut } = piecesOf(value, max, "\n\t");
+  const { pieces, truncated } = piecesOf(value, max, "\n\t");
   return (
     <pre class="payload" tabIndex={0} dir="auto">
       {drawn(pieces)}
-      {cut && "…"}
+      {truncated && "…"}
     </pre>
   );
 }

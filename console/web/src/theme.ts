@@ -25,10 +25,10 @@ apply(stored());
 export function useTheme(): [Theme, (theme: Theme) => void] {
   const [theme, setTheme] = useState(stored);
   useEffect(() => {
-    const follow = () => apply(theme);
-    follow();
-    prefersDark.addEventListener("change", follow);
-    return () => prefersDark.removeEventListener("change", follow);
+    const onChange = () => apply(theme);
+    onChange();
+    prefersDark.addEventListener("change", onChange);
+    return () => prefersDark.removeEventListener("change", onChange);
   }, [theme]);
   return [
     theme,

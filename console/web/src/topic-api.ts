@@ -8,7 +8,7 @@ export interface Topic {
   bytes: number;
 }
 
-export interface OneTopic {
+export interface TopicDetails {
   name: string;
   id: string;
   /** If a partition's node is down, only its number is known. */
@@ -36,7 +36,7 @@ export interface Group {
   protocol: string;
 }
 
-export interface OneGroup {
+export interface GroupDetails {
   name: string;
   members: { id: string; client: string; host: string }[];
   /** `offset` is the next offset that the group reads, and `lag` the number of unread records. */
@@ -51,7 +51,7 @@ const path = encodeURIComponent;
 
 export const topicApi = {
   list: () => items<Topic>("messaging/topics"),
-  one: (topic: string) => call<OneTopic>("GET", "messaging/topics/" + path(topic)),
+  one: (topic: string) => call<TopicDetails>("GET", "messaging/topics/" + path(topic)),
   /** Creates the topic, or updates the given fields. */
   put: (topic: string, body: { partitions?: number; settings?: Record<string, string> }) =>
     call<unknown>("PUT", "messaging/topics/" + path(topic), body),
@@ -66,7 +66,7 @@ export const topicApi = {
       `messaging/topics/${path(topic)}/partitions/${partition}/records?from=${path(from)}&key=${path(key)}&count=${count}&bodyBytes=${bodyBytes}`,
     ),
   groups: () => items<Group>("messaging/groups"),
-  group: (group: string) => call<OneGroup>("GET", "messaging/groups/" + path(group)),
+  group: (group: string) => call<GroupDetails>("GET", "messaging/groups/" + path(group)),
   /** @param to earliest, latest, an offset or a time */
   resetGroup: (group: string, topic: string, to: string, dryRun: boolean) =>
     call<Reset>("PUT", `messaging/groups/${path(group)}/topics/${path(topic)}`, { to, dryRun }),

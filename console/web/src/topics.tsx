@@ -1,28 +1,28 @@
 import { useState } from "preact/hooks";
-import { link, linkBack } from "./address";
+import { link, linkBack } from "./hash-router";
 import { Dialog } from "./dialog";
 import { Field, textOf } from "./forms";
-import { bytes, count, counted } from "./format";
-import { useFollowed } from "./followed";
-import { Group, Groups } from "./groups";
+import { bytes, count, pluralize } from "./format";
+import { usePolled } from "./polling";
+import { Group, Groups } from "./consumer-groups";
 import { live, useLive } from "./live";
-import { Heading, Pager, partOf, usePart, useTop } from "./pages";
+import { SortableHeading, Pager, pageOf, useListControls, useScrollToTop } from "./paging";
 import { Plot } from "./plot";
 import { perSecond } from "./queues";
 import { Records } from "./records";
-import { Search, walkRows } from "./search";
-import { useSeen } from "./seen";
-import { FieldTable, plain, Text } from "./text";
-import { type OneTopic, type Topic, topicApi } from "./topic-api";
+import { Search, onRowKeyDown } from "./search";
+import { useRateSamples } from "./rate-samples";
+import { FieldTable, plainText, Text } from "./text";
+import { type TopicDetails, type Topic, topicApi } from "./topic-api";
 
-const EVERY_MS = 2_000;
+const POLL_INTERVAL_MS = 2_000;
 const TABS = { topics: "Topics", groups: "Consumer groups" };
 
 /** Shows Kafka topics and consumer groups. */
 export function Topics({ names }: { names: string[] }) {
   const [tab = "", second = ""] = names;
   if (second !== "") {
-    return tab === "groups" ? <Group key={second} name={second} /> : <OneTopicPage key={second} name={second} />;
+    return tab === "groups" ? <Group key={second} name={second} /> : <TopicPage key={second} name={second} />;
   }
   const shown = tab === "groups" ? tab : "topics";
   return (
@@ -51,9 +51,9 @@ const ORDERS = {
 
 function List() {
   useLive();
-  const list = usePart("name");
-  const [asked, setAsked] = useState(false);
-  const { value: topics, problem } = useFollowed("topics", topicApi.list, 0, EVERY_MS);
+  const list = useListControls("name");
+  const [openDialog, setOpenDialog] = useState(false);
+  const { value: topics, problem } = usePolled("topics", topicApi.list, 0, POLL_INTERVAL_MS);
   if (problem !== "") {
     return <p class="panel notice">{problem}</p>;
   }
@@ -62,19 +62,19 @@ function List() {
   }
   // Internal topics are listed only if the search starts with an underscore.
   const own = topics.filter((each) => !each.name.startsWith("__") || list.part.name.trim().startsWith("_"));
-  const page = partOf(own, list.part, (each) => [each.name], ORDERS);
+  const page = pageOf(own, list.part, (each) => [each.name], ORDERS);
   return (
     <>
       <div class="title">
-        <p>{counted(own.length, "topic")}</p>
+        <p>{pluralize(own.length, "topic")}</p>
         <Search label="Find a topic" value={list.part.name} onInput={list.find} />
-        {live.mayChange && (
-          <button type="button" onClick={() => setAsked(true)}>
+        {live.canWrite && (
+          <button type="button" onClick={() => setOpenDialog(true)}>
             New topic…
           </button>
         )}
       </div>
-      {asked && <NewTopic close={() => setAsked(false)} />}
+      {openDialog && <NewTopic close={() => setOpenDialog(false)} />}
       {page.total === 0 ? (
         <FirstTopic />
       ) : page.found === 0 ? (
@@ -82,13 +82,13 @@ function List() {
       ) : (
         <div class="list">
           <div class="panel scroll">
-            <table class="stacks" onKeyDown={walkRows}>
+            <table class="stacks" onKeyDown={onRowKeyDown}>
               <thead>
                 <tr>
-                  <Heading list={list} by="name">Topic</Heading>
-                  <Heading list={list} by="partitions" number>Partitions</Heading>
-                  <Heading list={list} by="records" number>Records</Heading>
-                  <Heading list={list} by="bytes" number>Size</Heading>
+                  <SortableHeading list={list} by="name">Topic</SortableHeading>
+                  <SortableHeading list={list} by="partitions" number>Partitions</SortableHeading>
+                  <SortableHeading list={list} by="records" number>Records</SortableHeading>
+                  <SortableHeading list={list} by="bytes" number>Size</SortableHeading>
                 </tr>
               </thead>
               <tbody>
@@ -107,7 +107,7 @@ function List() {
               </tbody>
             </table>
           </div>
-          <Pager page={page} turn={list.turn} />
+          <Pager page={page} goToPage={list.goToPage} />
         </div>
       )}
     </>
@@ -159,16 +159,16 @@ function NewTopic({ close }: { close: () => void }) {
   );
 }
 
-type Asked = "" | "change" | "delete";
+type OpenDialog = "" | "change" | "delete";
 
-function OneTopicPage({ name }: { name: string }) {
-  useTop();
+function TopicPage({ name }: { name: string }) {
+  useScrollToTop();
   useLive();
-  const { value: topic, gone, problem } = useFollowed("topic " + name, () => topicApi.one(name), 0, EVERY_MS);
-  const [asked, setAsked] = useState<Asked>("");
+  const { value: topic, notFound, problem } = usePolled("topic " + name, () => topicApi.one(name), 0, POLL_INTERVAL_MS);
+  const [openDialog, setOpenDialog] = useState<OpenDialog>("");
   const ends = topic === null ? null : topic.partitions.reduce((sum, each) => sum + (each.end ?? 0), 0);
-  const written = useSeen(ends, topic);
-  const close = () => setAsked("");
+  const written = useRateSamples(ends, topic);
+  const close = () => setOpenDialog("");
   return (
     <div class="listing">
       <a class="up" href={linkBack("topics", "topics")}>
@@ -178,18 +178,18 @@ function OneTopicPage({ name }: { name: string }) {
         <h1>
           <Text value={name} />
         </h1>
-        {topic !== null && !gone && live.mayChange && (
+        {topic !== null && !notFound && live.canWrite && (
           <div class="buttons">
-            <button type="button" onClick={() => setAsked("change")}>
+            <button type="button" onClick={() => setOpenDialog("change")}>
               Edit…
             </button>
-            <button type="button" class="danger" onClick={() => setAsked("delete")}>
+            <button type="button" class="danger" onClick={() => setOpenDialog("delete")}>
               Delete…
             </button>
           </div>
         )}
       </div>
-      {gone ? (
+      {notFound ? (
         <p class="panel notice">This topic does not exist.</p>
       ) : problem !== "" ? (
         <p class="panel notice">{problem}</p>
@@ -197,19 +197,19 @@ function OneTopicPage({ name }: { name: string }) {
         topic !== null && (
           <>
             <div class="plots">
-              <Plot title="Produced" hint="Records written by producers" history={written} value={(s) => s.perS} format={perSecond} atLeast={1} />
+              <Plot title="Produced" hint="Records written by producers" history={written} value={(s) => s.perS} format={perSecond} minScale={1} />
             </div>
             <Partitions topic={topic} />
-            {live.mayChange && <Records topic={topic} />}
+            {live.canWrite && <Records topic={topic} />}
             <h2>Settings</h2>
             <FieldTable fields={topic.settings} />
-            {asked === "change" && <Change topic={topic} close={close} />}
+            {openDialog === "change" && <EditTopicDialog topic={topic} close={close} />}
           </>
         )
       )}
-      {asked === "delete" && (
+      {openDialog === "delete" && (
         <Dialog
-          title={"Delete topic " + plain(name)}
+          title={"Delete topic " + plainText(name)}
           action="Delete"
           danger
           close={close}
@@ -225,8 +225,8 @@ function OneTopicPage({ name }: { name: string }) {
   );
 }
 
-function Partitions({ topic }: { topic: OneTopic }) {
-  const shown = (n: number | null, form = count) => (n === null ? "–" : form(n));
+function Partitions({ topic }: { topic: TopicDetails }) {
+  const shown = (n: number | null, formatter = count) => (n === null ? "–" : formatter(n));
   return (
     <div class="panel scroll">
       <table>
@@ -253,12 +253,12 @@ function Partitions({ topic }: { topic: OneTopic }) {
   );
 }
 
-function Change({ topic, close }: { topic: OneTopic; close: () => void }) {
+function EditTopicDialog({ topic, close }: { topic: TopicDetails; close: () => void }) {
   const before = topic.changed;
   const lines = Object.entries(before).map(([name, value]) => `${name}=${value}`);
   return (
     <Dialog
-      title={"Edit topic " + plain(topic.name)}
+      title={"Edit topic " + plainText(topic.name)}
       action="Save"
       close={close}
       run={async (fields) => {

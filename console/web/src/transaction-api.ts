@@ -34,7 +34,7 @@ export interface Call {
   problem: string;
 }
 
-export interface WholeTransaction extends Transaction {
+export interface TransactionDetails extends Transaction {
   reason: string;
   user: string;
   note: string;
@@ -54,8 +54,8 @@ export const transactionApi = {
     const query = new URLSearchParams({ state, search });
     return call<{ items: Transaction[]; next?: string }>("GET", "transactions?" + query);
   },
-  one: (gid: string) => call<WholeTransaction>("GET", path(gid)),
-  retry: (gid: string) => call<WholeTransaction>("POST", path(gid, "/retry"), {}),
-  compensate: (gid: string, reason: string) => call<WholeTransaction>("POST", path(gid, "/compensate"), { reason }),
-  skip: (gid: string, branch: string, reason: string) => call<WholeTransaction>("POST", path(gid, "/skip"), { branch, reason }),
+  one: (gid: string) => call<TransactionDetails>("GET", path(gid)),
+  retry: (gid: string) => call<TransactionDetails>("POST", path(gid, "/retry"), {}),
+  compensate: (gid: string, reason: string) => call<TransactionDetails>("POST", path(gid, "/compensate"), { reason }),
+  skip: (gid: string, branch: string, reason: string) => call<TransactionDetails>("POST", path(gid, "/skip"), { branch, reason }),
 };

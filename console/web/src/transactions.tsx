@@ -1,14 +1,14 @@
 import { useState } from "preact/hooks";
-import { link, linkBack, showAs, usePlace } from "./address";
-import { Dialog, sentence } from "./dialog";
+import { link, linkBack, setViewParams, useHashLocation } from "./hash-router";
+import { Dialog, errorMessage } from "./dialog";
 import { Field, textOf } from "./forms";
-import { ago, count, moment } from "./format";
-import { useFollowed } from "./followed";
-import { Search, walkRows } from "./search";
+import { ago, count, dateTime } from "./format";
+import { usePolled } from "./polling";
+import { Search, onRowKeyDown } from "./search";
 import { Text } from "./text";
-import { transactionApi, type Call, type State, type Transaction, type WholeTransaction } from "./transaction-api";
+import { transactionApi, type Call, type State, type Transaction, type TransactionDetails } from "./transaction-api";
 
-const EVERY_MS = 2_000;
+const POLL_INTERVAL_MS = 2_000;
 const CHOICES: Record<State, string> = { "": "All", open: "Open", held_up: "Stalled", parked: "Parked" };
 
 const MODES = { saga: "saga", tcc: "TCC", xa: "XA", at: "AT", message: "message", workflow: "workflow" };
@@ -16,7 +16,7 @@ const MODES = { saga: "saga", tcc: "TCC", xa: "XA", at: "AT", message: "message"
 /**
  * Returns a transaction's status label, and the CSS classes that show whether it needs attention.
  */
-function standing(each: Transaction): [words: string, look: string] {
+function statusOf(each: Transaction): [label: string, statusClass: string] {
   if (each.parked) {
     return ["parked, needs an operator", "status bad"];
   }
@@ -26,39 +26,39 @@ function standing(each: Transaction): [words: string, look: string] {
   if (each.skipped && (each.status === "succeeded" || each.status === "failed")) {
     return [each.status === "failed" ? "rolled back, calls skipped" : "succeeded, calls skipped", "status warn"];
   }
-  const words = {
+  const label = {
     prepared: "undecided",
     submitted: "in progress",
     aborting: "rolling back",
     succeeded: "succeeded",
     failed: "rolled back",
   }[each.status];
-  return each.heldUp ? [words + ", stalled", "status warn"] : [words, each.status === "succeeded" ? "status ok" : "status off"];
+  return each.heldUp ? [label + ", stalled", "status warn"] : [label, each.status === "succeeded" ? "status ok" : "status off"];
 }
 
 /** Lists distributed transactions, newest first, or shows one. */
 export function Transactions({ gid }: { gid: string }) {
-  return gid === "" ? <List /> : <One key={gid} gid={gid} />;
+  return gid === "" ? <List /> : <TransactionPage key={gid} gid={gid} />;
 }
 
 function List() {
-  const { shown } = usePlace();
-  const asked = shown.get("state") ?? "";
-  const state = Object.hasOwn(CHOICES, asked) ? (asked as State) : "";
-  const search = shown.get("find") ?? "";
-  const { value, problem } = useFollowed(`transactions ${state} ${search}`, () => transactionApi.list(state, search), 0, EVERY_MS);
+  const { params } = useHashLocation();
+  const openDialog = params.get("state") ?? "";
+  const state = Object.hasOwn(CHOICES, openDialog) ? (openDialog as State) : "";
+  const search = params.get("find") ?? "";
+  const { value, problem } = usePolled(`transactions ${state} ${search}`, () => transactionApi.list(state, search), 0, POLL_INTERVAL_MS);
   return (
     <>
       <div class="title">
         <h1>Transactions</h1>
         <div class="choices" role="group" aria-label="Filter by state">
           {Object.entries(CHOICES).map(([each, title]) => (
-            <button key={each} type="button" aria-pressed={each === state} onClick={() => showAs({ state: each }, true)}>
+            <button key={each} type="button" aria-pressed={each === state} onClick={() => setViewParams({ state: each }, true)}>
               {title}
             </button>
           ))}
         </div>
-        <Search label="Find an ID, address or note" value={search} onInput={(find) => showAs({ find }, false)} />
+        <Search label="Find an ID, address or note" value={search} onInput={(find) => setViewParams({ find }, false)} />
       </div>
       {problem !== "" && <p class="panel notice">{problem}</p>}
       {value !== null &&
@@ -81,7 +81,7 @@ function Rows({ items, more }: { items: Transaction[]; more: boolean }) {
   return (
     <>
       <div class="panel scroll">
-        <table class="stacks" onKeyDown={walkRows}>
+        <table class="stacks" onKeyDown={onRowKeyDown}>
           <thead>
             <tr>
               <th scope="col">Transaction</th>
@@ -93,7 +93,7 @@ function Rows({ items, more }: { items: Transaction[]; more: boolean }) {
           </thead>
           <tbody>
             {items.map((each) => {
-              const [words, look] = standing(each);
+              const [label, statusClass] = statusOf(each);
               return (
                 <tr key={each.gid}>
                   <th scope="row" class="name">
@@ -103,9 +103,9 @@ function Rows({ items, more }: { items: Transaction[]; more: boolean }) {
                     <span class="faint">{MODES[each.mode]}</span>
                   </th>
                   <td>
-                    <span class={look}>{words}</span>
+                    <span class={statusClass}>{label}</span>
                   </td>
-                  <td data-label="started">{moment(each.createdMs)}</td>
+                  <td data-label="started">{dateTime(each.createdMs)}</td>
                   <td class="number" data-label="branches">
                     {count(each.branches)}
                   </td>
@@ -123,9 +123,9 @@ function Rows({ items, more }: { items: Transaction[]; more: boolean }) {
   );
 }
 
-function One({ gid }: { gid: string }) {
-  const [told, setTold] = useState(0);
-  const { value, gone, problem } = useFollowed("transaction " + gid, () => transactionApi.one(gid), told, EVERY_MS);
+function TransactionPage({ gid }: { gid: string }) {
+  const [epoch, setEpoch] = useState(0);
+  const { value, notFound, problem } = usePolled("transaction " + gid, () => transactionApi.one(gid), epoch, POLL_INTERVAL_MS);
   return (
     <>
       <a class="up" href={linkBack("transactions")}>
@@ -136,28 +136,28 @@ function One({ gid }: { gid: string }) {
           <Text value={gid} />
         </h1>
       </div>
-      {gone && <p class="panel notice">This transaction does not exist, or it finished and is no longer retained.</p>}
+      {notFound && <p class="panel notice">This transaction does not exist, or it finished and is no longer retained.</p>}
       {problem !== "" && <p class="panel notice">{problem}</p>}
-      {value !== null && !gone && (
+      {value !== null && !notFound && (
         <>
           <Summary of={value} />
-          <Mending of={value} changed={() => setTold((n) => n + 1)} />
-          <Calls of={value} changed={() => setTold((n) => n + 1)} />
-          <Acts of={value} />
+          <Actions of={value} changed={() => setEpoch((n) => n + 1)} />
+          <Calls of={value} changed={() => setEpoch((n) => n + 1)} />
+          <OperatorActions of={value} />
         </>
       )}
     </>
   );
 }
 
-function Summary({ of }: { of: WholeTransaction }) {
-  const [words, look] = standing(of);
+function Summary({ of }: { of: TransactionDetails }) {
+  const [label, statusClass] = statusOf(of);
   return (
     <dl class="panel details connection">
       <div>
         <dt>State</dt>
         <dd>
-          <span class={look}>{words}</span>
+          <span class={statusClass}>{label}</span>
         </dd>
       </div>
       <div>
@@ -167,7 +167,7 @@ function Summary({ of }: { of: WholeTransaction }) {
       <div>
         <dt>Started</dt>
         <dd>
-          {moment(of.createdMs)}
+          {dateTime(of.createdMs)}
           {of.user !== "" && (
             <>
               {" by "}
@@ -188,8 +188,8 @@ function Summary({ of }: { of: WholeTransaction }) {
   );
 }
 
-function Mending({ of, changed }: { of: WholeTransaction; changed: () => void }) {
-  const [asked, setAsked] = useState(false);
+function Actions({ of, changed }: { of: TransactionDetails; changed: () => void }) {
+  const [openDialog, setOpenDialog] = useState(false);
   const [problem, setProblem] = useState("");
   if (of.status === "succeeded" || of.status === "failed") {
     return null;
@@ -200,7 +200,7 @@ function Mending({ of, changed }: { of: WholeTransaction; changed: () => void })
       setProblem("");
       changed();
     } catch (failure) {
-      setProblem(sentence(failure));
+      setProblem(errorMessage(failure));
     }
   };
   return (
@@ -212,7 +212,7 @@ function Mending({ of, changed }: { of: WholeTransaction; changed: () => void })
           </button>
         )}
         {of.status !== "aborting" && of.mode !== "message" && of.mode !== "workflow" && (
-          <button type="button" class="danger" onClick={() => setAsked(true)}>
+          <button type="button" class="danger" onClick={() => setOpenDialog(true)}>
             Roll back…
           </button>
         )}
@@ -222,12 +222,12 @@ function Mending({ of, changed }: { of: WholeTransaction; changed: () => void })
           {problem}
         </p>
       )}
-      {asked && (
+      {openDialog && (
         <Dialog
           title="Roll back transaction"
           action="Roll back"
           danger
-          close={() => setAsked(false)}
+          close={() => setOpenDialog(false)}
           run={async (fields) => {
             await transactionApi.compensate(of.gid, textOf(fields, "reason"));
             changed();
@@ -252,9 +252,9 @@ const STATES = {
 };
 
 /** Lists the calls to the transaction's branches, in order. */
-function Calls({ of, changed }: { of: WholeTransaction; changed: () => void }) {
+function Calls({ of, changed }: { of: TransactionDetails; changed: () => void }) {
   const [skipped, setSkipped] = useState<Call | null>(null);
-  const calls = of.calls.filter((each) => each.target !== "" && (each.state !== "waiting" || wanted(of, each)));
+  const calls = of.calls.filter((each) => each.target !== "" && (each.state !== "waiting" || isRelevant(of, each)));
   const now = Date.now();
   return (
     <section>
@@ -278,9 +278,9 @@ function Calls({ of, changed }: { of: WholeTransaction; changed: () => void }) {
                 </th>
                 <td>{each.op}</td>
                 <td>
-                  <span class={look(each)}>{STATES[each.state]}</span>{" "}
+                  <span class={statusClass(each)}>{STATES[each.state]}</span>{" "}
                   {each.nextMs !== undefined && <span class="faint">retry in {ago(Math.max(0, each.nextMs - now))}</span>}
-                  {each.endedMs !== undefined && <span class="faint">{moment(each.endedMs)}</span>}
+                  {each.endedMs !== undefined && <span class="faint">{dateTime(each.endedMs)}</span>}
                   {(each.state === "paused" || each.state === "parked") && (
                     <button type="button" class="inline" onClick={() => setSkipped(each)}>
                       Skip…
@@ -324,12 +324,12 @@ function Calls({ of, changed }: { of: WholeTransaction; changed: () => void }) {
  * Whether a call that has not been made yet is relevant: rollback calls during a rollback, and
  * other calls otherwise.
  */
-function wanted(of: WholeTransaction, each: Call): boolean {
-  const undoes = ["compensate", "cancel", "rollback"].includes(each.op);
-  return undoes === (of.status === "aborting" || of.status === "failed");
+function isRelevant(of: TransactionDetails, each: Call): boolean {
+  const isRollback = ["compensate", "cancel", "rollback"].includes(each.op);
+  return isRollback === (of.status === "aborting" || of.status === "failed");
 }
 
-function look(each: Call): string {
+function statusClass(each: Call): string {
   switch (each.state) {
     case "succeeded":
       return "status ok";
@@ -343,7 +343,7 @@ function look(each: Call): string {
   }
 }
 
-function Acts({ of }: { of: WholeTransaction }) {
+function OperatorActions({ of }: { of: TransactionDetails }) {
   return of.acts.length === 0 ? null : (
     <section>
       <h2>Operator actions</h2>
@@ -352,7 +352,7 @@ function Acts({ of }: { of: WholeTransaction }) {
           <tbody>
             {of.acts.map((act, at) => (
               <tr key={at}>
-                <th scope="row">{moment(act.atMs)}</th>
+                <th scope="row">{dateTime(act.atMs)}</th>
                 <td class="name">
                   <Text value={act.user || "anonymous"} />
                 </td>

@@ -1,16 +1,16 @@
 import { useState } from "preact/hooks";
-import { link, linkBack } from "./address";
-import { api, type Permission, type User as OneUser } from "./api";
+import { link, linkBack } from "./hash-router";
+import { api, type Permission, type User as UserInfo } from "./api";
 import { Dialog } from "./dialog";
 import { Choice, Field, textOf } from "./forms";
-import { moment } from "./format";
-import { useFollowed } from "./followed";
+import { dateTime } from "./format";
+import { usePolled } from "./polling";
 import { live } from "./live";
-import { DEFAULT_VHOST } from "./pages";
-import { plain, Text } from "./text";
-import { Told } from "./told";
+import { DEFAULT_VHOST } from "./paging";
+import { plainText, Text } from "./text";
+import { StatusMessage } from "./status-message";
 
-const EVERY_MS = 3_000;
+const POLL_INTERVAL_MS = 3_000;
 const ALL = ".*";
 
 const ROLES = {
@@ -27,38 +27,38 @@ interface Secret {
   secret: string;
 }
 
-function Once({ told }: { told: Secret | null }) {
-  return told === null ? null : (
+function OneTimeSecret({ value }: { value: Secret | null }) {
+  return value === null ? null : (
     <div class="panel notice told" role="status">
-      <p>{told.what} Copy it now: it will not be shown again.</p>
-      <pre tabIndex={0}>{told.secret}</pre>
+      <p>{value.what} Copy it now: it will not be shown again.</p>
+      <pre tabIndex={0}>{value.secret}</pre>
     </div>
   );
 }
 
 export function Users() {
   const [changes, setChanges] = useState(0);
-  const { value: users } = useFollowed("users", api.users, changes, EVERY_MS);
-  const { value: permissions } = useFollowed("permissions", api.permissions, changes, EVERY_MS);
+  const { value: users } = usePolled("users", api.users, changes, POLL_INTERVAL_MS);
+  const { value: permissions } = usePolled("permissions", api.permissions, changes, POLL_INTERVAL_MS);
   const [adding, setAdding] = useState(false);
-  const [told, setTold] = useState("");
+  const [statusText, setStatusText] = useState("");
   const [secret, setSecret] = useState<Secret | null>(null);
   const isFirst = users !== null && users.length === 0;
   const add = async (fields: FormData) => {
     const name = textOf(fields, "name");
     const password = textOf(fields, "password");
-    const made = await api.addUser(name, {
+    const created = await api.addUser(name, {
       role: isFirst ? "ADMIN" : textOf(fields, "role"),
       ...(password === "" ? {} : { password }),
-      ...(textOf(fields, "namespaces") === "" ? {} : { namespaces: words(textOf(fields, "namespaces")) }),
+      ...(textOf(fields, "namespaces") === "" ? {} : { namespaces: splitCommas(textOf(fields, "namespaces")) }),
     });
     setChanges((n) => n + 1);
-    if (made.first) {
+    if (created.first) {
       // The node now requires authentication, also from this console.
       await live.signIn(name, password);
     }
-    setTold(`The user ${plain(name)} was created.`);
-    setSecret(made.password === undefined ? null : { what: `Password for ${plain(name)}.`, secret: made.password });
+    setStatusText(`The user ${plainText(name)} was created.`);
+    setSecret(created.password === undefined ? null : { what: `Password for ${plainText(name)}.`, secret: created.password });
   };
   return (
     <>
@@ -68,8 +68,8 @@ export function Users() {
           New user…
         </button>
       </div>
-      <Told text={told} />
-      <Once told={secret} />
+      <StatusMessage text={statusText} />
+      <OneTimeSecret value={secret} />
       {users === null ? null : isFirst ? (
         <p class="panel notice">
           No users exist, so any client on this machine has access. The first user is an admin. Once it exists, all
@@ -135,28 +135,28 @@ export function Users() {
   );
 }
 
-function words(text: string): string[] {
+function splitCommas(text: string): string[] {
   return text
     .split(",")
     .map((each) => each.trim())
     .filter((each) => each !== "");
 }
 
-type Asked = "" | "change" | "password" | "delete" | "token" | Permission | { token: string } | { revoke: Permission };
+type OpenDialog = "" | "change" | "password" | "delete" | "token" | Permission | { token: string } | { revoke: Permission };
 
 /** Shows a user's role, permissions and tokens. */
 export function User({ name }: { name: string }) {
   const [changes, setChanges] = useState(0);
-  const { value: users } = useFollowed("users", api.users, changes, EVERY_MS);
-  const { value: permissions } = useFollowed("permissions", api.permissions, changes, EVERY_MS);
-  const { value: vhosts } = useFollowed("vhosts", api.vhosts, changes, EVERY_MS);
-  const [asked, setAsked] = useState<Asked>("");
-  const [told, setTold] = useState("");
+  const { value: users } = usePolled("users", api.users, changes, POLL_INTERVAL_MS);
+  const { value: permissions } = usePolled("permissions", api.permissions, changes, POLL_INTERVAL_MS);
+  const { value: vhosts } = usePolled("vhosts", api.vhosts, changes, POLL_INTERVAL_MS);
+  const [openDialog, setOpenDialog] = useState<OpenDialog>("");
+  const [statusText, setStatusText] = useState("");
   const [secret, setSecret] = useState<Secret | null>(null);
   const user = users?.find((each) => each.name === name);
-  const close = () => setAsked("");
-  const tell = (what: string, shown: Secret | null = null) => {
-    setTold(what);
+  const close = () => setOpenDialog("");
+  const onResult = (what: string, shown: Secret | null = null) => {
+    setStatusText(what);
     setSecret(shown);
     setChanges((n) => n + 1);
   };
@@ -185,22 +185,22 @@ export function User({ name }: { name: string }) {
               in <Text value={user.namespaces.join(", ")} />
             </>
           )}
-          , created {moment(user.createdMs)}
+          , created {dateTime(user.createdMs)}
         </p>
         <div class="buttons">
-          <button type="button" onClick={() => setAsked("change")}>
+          <button type="button" onClick={() => setOpenDialog("change")}>
             Change role…
           </button>
-          <button type="button" onClick={() => setAsked("password")}>
+          <button type="button" onClick={() => setOpenDialog("password")}>
             Set password…
           </button>
-          <button type="button" class="danger" onClick={() => setAsked("delete")}>
+          <button type="button" class="danger" onClick={() => setOpenDialog("delete")}>
             Delete…
           </button>
         </div>
       </div>
-      <Told text={told} />
-      <Once told={secret} />
+      <StatusMessage text={statusText} />
+      <OneTimeSecret value={secret} />
       <section aria-label="Permissions">
         <div class="title">
           <h2>
@@ -209,7 +209,7 @@ export function User({ name }: { name: string }) {
           <button
             type="button"
             disabled={without.length === 0}
-            onClick={() => setAsked({ user: name, vhost: "", configure: ALL, write: ALL, read: ALL })}
+            onClick={() => setOpenDialog({ user: name, vhost: "", configure: ALL, write: ALL, read: ALL })}
           >
             Add…
           </button>
@@ -234,19 +234,19 @@ export function User({ name }: { name: string }) {
                     <th scope="row" class="name">
                       <Text value={each.vhost} />
                     </th>
-                    <Names label="configure" pattern={each.configure} />
-                    <Names label="write" pattern={each.write} />
-                    <Names label="read" pattern={each.read} />
+                    <PatternCell label="configure" pattern={each.configure} />
+                    <PatternCell label="write" pattern={each.write} />
+                    <PatternCell label="read" pattern={each.read} />
                     <td>
                       <div class="buttons">
-                        <button type="button" aria-label={`Edit permissions in ${plain(each.vhost)}`} onClick={() => setAsked(each)}>
+                        <button type="button" aria-label={`Edit permissions in ${plainText(each.vhost)}`} onClick={() => setOpenDialog(each)}>
                           Edit…
                         </button>
                         <button
                           type="button"
                           class="danger"
-                          aria-label={`Revoke permissions in ${plain(each.vhost)}`}
-                          onClick={() => setAsked({ revoke: each })}
+                          aria-label={`Revoke permissions in ${plainText(each.vhost)}`}
+                          onClick={() => setOpenDialog({ revoke: each })}
                         >
                           Revoke…
                         </button>
@@ -264,7 +264,7 @@ export function User({ name }: { name: string }) {
           <h2>
             Tokens<small>equivalent to the password, and revocable individually</small>
           </h2>
-          <button type="button" onClick={() => setAsked("token")}>
+          <button type="button" onClick={() => setOpenDialog("token")}>
             New token…
           </button>
         </div>
@@ -280,7 +280,7 @@ export function User({ name }: { name: string }) {
                       <Text value={each} />
                     </th>
                     <td class="number">
-                      <button type="button" class="danger" aria-label={`Revoke token ${plain(each)}`} onClick={() => setAsked({ token: each })}>
+                      <button type="button" class="danger" aria-label={`Revoke token ${plainText(each)}`} onClick={() => setOpenDialog({ token: each })}>
                         Revoke…
                       </button>
                     </td>
@@ -291,12 +291,12 @@ export function User({ name }: { name: string }) {
           </div>
         )}
       </section>
-      <Asking user={user} asked={asked} without={without} tell={tell} close={close} />
+      <UserDialog user={user} openDialog={openDialog} without={without} onResult={onResult} close={close} />
     </>
   );
 }
 
-function Names({ label, pattern }: { label: string; pattern: string }) {
+function PatternCell({ label, pattern }: { label: string; pattern: string }) {
   return (
     <td class="name" data-label={label}>
       {pattern === ALL ? "all" : pattern === "" || pattern === "^$" ? <span class="faint">none</span> : <Text value={pattern} />}
@@ -304,22 +304,22 @@ function Names({ label, pattern }: { label: string; pattern: string }) {
   );
 }
 
-interface AskingProps {
-  user: OneUser;
-  asked: Asked;
+interface UserDialogProps {
+  user: UserInfo;
+  openDialog: OpenDialog;
   /** Virtual hosts in which the user has no permissions. */
   without: string[];
-  tell: (what: string, shown?: Secret) => void;
+  onResult: (what: string, shown?: Secret) => void;
   close: () => void;
 }
 
-function Asking({ user, asked, without, tell, close }: AskingProps) {
+function UserDialog({ user, openDialog, without, onResult, close }: UserDialogProps) {
   const { name } = user;
   const shown = <Text value={name} />;
-  if (asked === "") {
+  if (openDialog === "") {
     return null;
   }
-  if (asked === "change") {
+  if (openDialog === "change") {
     return (
       <Dialog
         title="Change role"
@@ -327,8 +327,8 @@ function Asking({ user, asked, without, tell, close }: AskingProps) {
         close={close}
         run={async (fields) => {
           const role = textOf(fields, "role");
-          await api.changeUser(name, { role, ...(role === "ADMIN" ? {} : { namespaces: words(textOf(fields, "namespaces")) }) });
-          tell("Role changed.");
+          await api.changeUser(name, { role, ...(role === "ADMIN" ? {} : { namespaces: splitCommas(textOf(fields, "namespaces")) }) });
+          onResult("Role changed.");
         }}
       >
         <p>A change signs {shown} out of all console sessions.</p>
@@ -343,7 +343,7 @@ function Asking({ user, asked, without, tell, close }: AskingProps) {
       </Dialog>
     );
   }
-  if (asked === "password") {
+  if (openDialog === "password") {
     return (
       <Dialog
         title="Set password"
@@ -351,7 +351,7 @@ function Asking({ user, asked, without, tell, close }: AskingProps) {
         close={close}
         run={async (fields) => {
           await api.changeUser(name, { password: textOf(fields, "password") });
-          tell("Password changed.");
+          onResult("Password changed.");
         }}
       >
         <p>The old password of {shown} stops working: applications that use it are rejected when they reconnect. Tokens remain valid.</p>
@@ -359,7 +359,7 @@ function Asking({ user, asked, without, tell, close }: AskingProps) {
       </Dialog>
     );
   }
-  if (asked === "delete") {
+  if (openDialog === "delete") {
     return (
       <Dialog
         title="Delete user"
@@ -378,7 +378,7 @@ function Asking({ user, asked, without, tell, close }: AskingProps) {
       </Dialog>
     );
   }
-  if (asked === "token") {
+  if (openDialog === "token") {
     return (
       <Dialog
         title="New token"
@@ -387,14 +387,14 @@ function Asking({ user, asked, without, tell, close }: AskingProps) {
         run={async (fields) => {
           const label = textOf(fields, "label");
           const { token } = await api.addToken(name, label);
-          tell("", { what: `Token ${plain(label)}.`, secret: token });
+          onResult("", { what: `Token ${plainText(label)}.`, secret: token });
         }}
       >
         <Field label="Label" name="label" required placeholder="ci" note="The token's purpose. The label identifies it in lists and when you revoke it." />
       </Dialog>
     );
   }
-  if ("token" in asked) {
+  if ("token" in openDialog) {
     return (
       <Dialog
         title="Revoke token"
@@ -402,17 +402,17 @@ function Asking({ user, asked, without, tell, close }: AskingProps) {
         danger
         close={close}
         run={async () => {
-          await api.deleteToken(name, asked.token);
-          tell("Token revoked.");
+          await api.deleteToken(name, openDialog.token);
+          onResult("Token revoked.");
         }}
       >
         <p>
-          Clients that use the token <Text value={asked.token} /> of {shown} are rejected from now on.
+          Clients that use the token <Text value={openDialog.token} /> of {shown} are rejected from now on.
         </p>
       </Dialog>
     );
   }
-  if ("revoke" in asked) {
+  if ("revoke" in openDialog) {
     return (
       <Dialog
         title="Revoke permissions"
@@ -420,17 +420,17 @@ function Asking({ user, asked, without, tell, close }: AskingProps) {
         danger
         close={close}
         run={async () => {
-          await api.deletePermission(asked.revoke);
-          tell("Permissions revoked.");
+          await api.deletePermission(openDialog.revoke);
+          onResult("Permissions revoked.");
         }}
       >
         <p>
-          {shown} loses access to the virtual host <Text value={asked.revoke.vhost} />.
+          {shown} loses access to the virtual host <Text value={openDialog.revoke.vhost} />.
         </p>
       </Dialog>
     );
   }
-  const isNew = asked.vhost === "";
+  const isNew = openDialog.vhost === "";
   return (
     <Dialog
       title={isNew ? "Add permissions" : "Edit permissions"}
@@ -439,12 +439,12 @@ function Asking({ user, asked, without, tell, close }: AskingProps) {
       run={async (fields) => {
         await api.putPermission({
           user: name,
-          vhost: isNew ? textOf(fields, "vhost") : asked.vhost,
+          vhost: isNew ? textOf(fields, "vhost") : openDialog.vhost,
           configure: textOf(fields, "configure"),
           write: textOf(fields, "write"),
           read: textOf(fields, "read"),
         });
-        tell("Permissions saved.");
+        onResult("Permissions saved.");
       }}
     >
       {isNew ? (
@@ -452,17 +452,17 @@ function Asking({ user, asked, without, tell, close }: AskingProps) {
           label="Virtual host"
           name="vhost"
           value={without.includes(DEFAULT_VHOST) ? DEFAULT_VHOST : without[0]}
-          choices={Object.fromEntries(without.map((each) => [each, plain(each)]))}
+          choices={Object.fromEntries(without.map((each) => [each, plainText(each)]))}
         />
       ) : (
         <p>
-          Virtual host <Text value={asked.vhost} />
+          Virtual host <Text value={openDialog.vhost} />
         </p>
       )}
       <p class="faint">Regular expressions for queue and exchange names: .* matches all, and an empty field matches none.</p>
-      <Field label="Configure (declare and delete)" name="configure" value={asked.configure} />
-      <Field label="Write (publish)" name="write" value={asked.write} />
-      <Field label="Read (consume)" name="read" value={asked.read} />
+      <Field label="Configure (declare and delete)" name="configure" value={openDialog.configure} />
+      <Field label="Write (publish)" name="write" value={openDialog.write} />
+      <Field label="Read (consume)" name="read" value={openDialog.read} />
     </Dialog>
   );
 }

@@ -1,44 +1,44 @@
 import { useState } from "preact/hooks";
-import { link } from "./address";
+import { link } from "./hash-router";
 import { api, type Limit, type Vhost } from "./api";
 import { Dialog } from "./dialog";
 import { Choice, Field, textOf } from "./forms";
-import { count, counted } from "./format";
-import { useFollowed } from "./followed";
+import { count, pluralize } from "./format";
+import { usePolled } from "./polling";
 import { live, useLive } from "./live";
-import { DEFAULT_VHOST } from "./pages";
-import { plain, Text } from "./text";
-import { Told } from "./told";
+import { DEFAULT_VHOST } from "./paging";
+import { plainText, Text } from "./text";
+import { StatusMessage } from "./status-message";
 
-const EVERY_MS = 3_000;
+const POLL_INTERVAL_MS = 3_000;
 const LIMITS = { "max-queues": "Max queues", "max-connections": "Max connections" };
 
 /** Lists and edits virtual hosts, which are isolated sets of queues and exchanges. */
 export function VirtualHosts() {
   useLive();
   const [changes, setChanges] = useState(0);
-  const { value: vhosts } = useFollowed("vhosts", api.vhosts, changes, EVERY_MS);
-  const { value: limits } = useFollowed("vhost limits", api.vhostLimits, changes, EVERY_MS);
+  const { value: vhosts } = usePolled("vhosts", api.vhosts, changes, POLL_INTERVAL_MS);
+  const { value: limits } = usePolled("vhost limits", api.vhostLimits, changes, POLL_INTERVAL_MS);
   const [edited, setEdited] = useState<Vhost | "new" | null>(null);
   const [removed, setRemoved] = useState<Vhost | null>(null);
-  const [told, setTold] = useState("");
-  const tell = (what: string) => {
-    setTold(what);
+  const [statusText, setStatusText] = useState("");
+  const onResult = (what: string) => {
+    setStatusText(what);
     setChanges((n) => n + 1);
   };
-  const may = live.mayChange;
+  const canWrite = live.canWrite;
   const most = (vhost: Vhost, limit: string) => limits?.find((each) => each.vhost === vhost.name && each.limit === limit)?.most;
   return (
     <>
       <div class="title">
         <p>Each virtual host has its own queues, exchanges, policies and permissions.</p>
-        {may && (
+        {canWrite && (
           <button type="button" onClick={() => setEdited("new")}>
             New virtual host…
           </button>
         )}
       </div>
-      <Told text={told} />
+      <StatusMessage text={statusText} />
       {vhosts !== null && (
         <div class="panel scroll">
           <table class="stacks">
@@ -53,7 +53,7 @@ export function VirtualHosts() {
                   Exchanges
                 </th>
                 <th scope="col">Limits</th>
-                {may && <th scope="col">{""}</th>}
+                {canWrite && <th scope="col">{""}</th>}
               </tr>
             </thead>
             <tbody>
@@ -77,17 +77,17 @@ export function VirtualHosts() {
                       .map((limit) => `${count(most(each, limit)!)} ${limit.slice(4)}`)
                       .join(", ") || <span class="faint">none</span>}
                   </td>
-                  {may && (
+                  {canWrite && (
                     <td>
                       <div class="buttons">
-                        <button type="button" aria-label={`Edit virtual host ${plain(each.name)}`} onClick={() => setEdited(each)}>
+                        <button type="button" aria-label={`Edit virtual host ${plainText(each.name)}`} onClick={() => setEdited(each)}>
                           Edit…
                         </button>
                         {each.name !== DEFAULT_VHOST && (
                           <button
                             type="button"
                             class="danger"
-                            aria-label={`Delete virtual host ${plain(each.name)}`}
+                            aria-label={`Delete virtual host ${plainText(each.name)}`}
                             onClick={() => setRemoved(each)}
                           >
                             Delete…
@@ -103,9 +103,9 @@ export function VirtualHosts() {
         </div>
       )}
       {edited !== null && (
-        <Form vhost={edited === "new" ? null : edited} limits={limits ?? []} tell={tell} close={() => setEdited(null)} />
+        <Form vhost={edited === "new" ? null : edited} limits={limits ?? []} onResult={onResult} close={() => setEdited(null)} />
       )}
-      {removed !== null && <Delete vhost={removed} tell={tell} close={() => setRemoved(null)} />}
+      {removed !== null && <Delete vhost={removed} onResult={onResult} close={() => setRemoved(null)} />}
     </>
   );
 }
@@ -113,11 +113,11 @@ export function VirtualHosts() {
 interface FormProps {
   vhost: Vhost | null;
   limits: Limit[];
-  tell: (what: string) => void;
+  onResult: (what: string) => void;
   close: () => void;
 }
 
-function Form({ vhost, limits, tell, close }: FormProps) {
+function Form({ vhost, limits, onResult, close }: FormProps) {
   const present = (limit: string) => limits.find((each) => each.vhost === vhost?.name && each.limit === limit)?.most;
   const run = async (fields: FormData) => {
     const name = vhost?.name ?? textOf(fields, "name");
@@ -131,7 +131,7 @@ function Form({ vhost, limits, tell, close }: FormProps) {
         await api.deleteVhostLimit(name, limit);
       }
     }
-    tell(`The virtual host ${plain(name)} was ${vhost === null ? "created" : "updated"}.`);
+    onResult(`The virtual host ${plainText(name)} was ${vhost === null ? "created" : "updated"}.`);
   };
   return (
     <Dialog title={vhost === null ? "New virtual host" : "Edit virtual host"} action={vhost === null ? "Create" : "Save"} close={close} run={run}>
@@ -163,7 +163,7 @@ function Form({ vhost, limits, tell, close }: FormProps) {
 }
 
 /** Deletes a virtual host with all its contents. If it has queues, the user must type its name. */
-function Delete({ vhost, tell, close }: { vhost: Vhost; tell: (what: string) => void; close: () => void }) {
+function Delete({ vhost, onResult, close }: { vhost: Vhost; onResult: (what: string) => void; close: () => void }) {
   const [typed, setTyped] = useState("");
   return (
     <Dialog
@@ -174,12 +174,12 @@ function Delete({ vhost, tell, close }: { vhost: Vhost; tell: (what: string) => 
       close={close}
       run={async () => {
         await api.deleteVhost(vhost.name);
-        tell(`The virtual host ${plain(vhost.name)} was deleted.`);
+        onResult(`The virtual host ${plainText(vhost.name)} was deleted.`);
       }}
     >
       <p>
-        <Text value={vhost.name} /> will be deleted with {counted(vhost.queues, "queue")} and all their messages,{" "}
-        {counted(vhost.exchanges, "exchange")}, its policies and permissions. Its connections will be closed.
+        <Text value={vhost.name} /> will be deleted with {pluralize(vhost.queues, "queue")} and all their messages,{" "}
+        {pluralize(vhost.exchanges, "exchange")}, its policies and permissions. Its connections will be closed.
       </p>
       {vhost.queues > 0 && (
         <label>

@@ -1,13 +1,13 @@
 import { useEffect, useState } from "preact/hooks";
-import { link } from "./address";
-import { api, ZNODES, type Child, type Znode } from "./api";
-import { ago, bytes, count, counted, moment, span } from "./format";
-import { useFollowed } from "./followed";
+import { link } from "./hash-router";
+import { api, ZNODE_PAGE_SIZE, type ZnodeSummary, type Znode } from "./api";
+import { ago, bytes, count, pluralize, dateTime, span } from "./format";
+import { usePolled } from "./polling";
 import { indented } from "./json";
-import { walkRows } from "./search";
+import { onRowKeyDown } from "./search";
 import { Payload, Text } from "./text";
 
-const EVERY_MS = 2_000;
+const POLL_INTERVAL_MS = 2_000;
 const SHOWN_CHARACTERS = 64_000;
 const PERMISSIONS = ["read", "write", "create", "delete", "admin"];
 
@@ -17,19 +17,19 @@ export function Znodes({ path }: { path: string }) {
    * A stack of page cursors: the child name after which each page starts. The last is the current
    * page.
    */
-  const [before, setBefore] = useState([""]);
-  useEffect(() => setBefore([""]), [path]);
-  const after = before.at(-1) ?? "";
-  const { value: znode, gone, problem } = useFollowed(
+  const [cursors, setCursors] = useState([""]);
+  useEffect(() => setCursors([""]), [path]);
+  const after = cursors.at(-1) ?? "";
+  const { value: znode, notFound, problem } = usePolled(
     "znode " + JSON.stringify([path, after]),
     () => api.znode(path, after),
     0,
-    EVERY_MS,
+    POLL_INTERVAL_MS,
   );
   return (
     <>
-      <Way path={path} />
-      {gone ? (
+      <Breadcrumbs path={path} />
+      {notFound ? (
         <p class="panel notice">This znode does not exist.</p>
       ) : problem !== "" ? (
         <p class="panel notice">{problem}</p>
@@ -46,15 +46,15 @@ export function Znodes({ path }: { path: string }) {
             ) : (
               <Children items={znode.items} />
             )}
-            {(before.length > 1 || znode.items.length === ZNODES) && (
+            {(cursors.length > 1 || znode.items.length === ZNODE_PAGE_SIZE) && (
               <nav class="pager" aria-label="Pagination">
-                <button type="button" disabled={before.length === 1} onClick={() => setBefore(before.slice(0, -1))}>
+                <button type="button" disabled={cursors.length === 1} onClick={() => setCursors(cursors.slice(0, -1))}>
                   Previous
                 </button>
                 <button
                   type="button"
-                  disabled={znode.items.length < ZNODES}
-                  onClick={() => setBefore([...before, nameOf(znode.items.at(-1)?.path ?? "")])}
+                  disabled={znode.items.length < ZNODE_PAGE_SIZE}
+                  onClick={() => setCursors([...cursors, nameOf(znode.items.at(-1)?.path ?? "")])}
                 >
                   Next
                 </button>
@@ -72,7 +72,7 @@ function nameOf(path: string): string {
 }
 
 /** The path, with a link for each segment. */
-function Way({ path }: { path: string }) {
+function Breadcrumbs({ path }: { path: string }) {
   const names = path.split("/").filter((name) => name !== "");
   return (
     <nav class="way" aria-label="Path">
@@ -98,17 +98,17 @@ function Details({ znode }: { znode: Znode }) {
   return (
     <dl class="panel details connection">
       <Detail name="Data">{`${bytes(znode.bytes)}, version ${count(znode.version)}`}</Detail>
-      <Detail name="Created">{znode.createdMs === 0 ? "with the tree" : moment(znode.createdMs)}</Detail>
-      <Detail name="Modified">{znode.changedMs === 0 ? "never" : `${moment(znode.changedMs)}, ${ago(Date.now() - znode.changedMs)} ago`}</Detail>
+      <Detail name="Created">{znode.createdMs === 0 ? "with the tree" : dateTime(znode.createdMs)}</Detail>
+      <Detail name="Modified">{znode.changedMs === 0 ? "never" : `${dateTime(znode.changedMs)}, ${ago(Date.now() - znode.changedMs)} ago`}</Detail>
       <Detail name="czxid, mzxid">{`${znode.czxid}, ${znode.mzxid}`}</Detail>
-      <Detail name="Watched by">{counted(znode.watchers, "client")}</Detail>
+      <Detail name="Watched by">{pluralize(znode.watchers, "client")}</Detail>
       <Detail name="Lifetime">
-        <Life znode={znode} />
+        <Lifetime znode={znode} />
       </Detail>
       <Detail name="ACL">
         {znode.access.map((each, at) => (
           <div key={at}>
-            <Text value={each.scheme + ":" + each.id} /> <span class="faint">{rights(each.permissions)}</span>
+            <Text value={each.scheme + ":" + each.id} /> <span class="faint">{describePermissions(each.permissions)}</span>
           </div>
         ))}
       </Detail>
@@ -125,12 +125,12 @@ function Detail({ name, children }: { name: string; children: preact.ComponentCh
   );
 }
 
-function rights(permissions: number): string {
+function describePermissions(permissions: number): string {
   const all = PERMISSIONS.filter((_, bit) => (permissions & (1 << bit)) !== 0);
   return all.length === PERMISSIONS.length ? "all" : all.join(", ") || "none";
 }
 
-function Life({ znode }: { znode: Child }) {
+function Lifetime({ znode }: { znode: ZnodeSummary }) {
   if (znode.session !== undefined) {
     return (
       <>
@@ -166,10 +166,10 @@ function Data({ znode }: { znode: Znode }) {
   );
 }
 
-function Children({ items }: { items: Child[] }) {
+function Children({ items }: { items: ZnodeSummary[] }) {
   return (
     <div class="panel scroll">
-      <table class="stacks" onKeyDown={walkRows}>
+      <table class="stacks" onKeyDown={onRowKeyDown}>
         <thead>
           <tr>
             <th scope="col">Name</th>

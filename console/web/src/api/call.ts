@@ -9,7 +9,7 @@ export interface Page<T> {
 }
 
 /** The page, filter and sort order of a list request. */
-export interface Part {
+export interface ListQuery {
   page: number;
   pageSize: number;
   name: string;
@@ -20,10 +20,10 @@ export interface Part {
 export type Fields = Record<string, unknown>;
 
 /** The result of a write. `changed` is false if the requested state already existed. */
-export type Done = { changed?: boolean };
+export type WriteResult = { changed?: boolean };
 
 /** A response with a status other than 2xx. */
-export class Refusal extends Error {
+export class ApiError extends Error {
   constructor(
     readonly status: number,
     message: string,
@@ -32,30 +32,30 @@ export class Refusal extends Error {
   }
 }
 
-const DEADLINE_MS = 5_000;
+const READ_TIMEOUT_MS = 5_000;
 /** Writes wait for the disk, and a move waits for it for each of its messages. */
-const CHANGE_DEADLINE_MS = 30_000;
+const WRITE_TIMEOUT_MS = 30_000;
 
 /** @param body sent as JSON, or unchanged if it is a file */
-export async function call<T>(method: string, path: string, body?: unknown, more?: Record<string, string>): Promise<T> {
-  const answer = await fetch("api/v1/" + path, {
+export async function call<T>(method: string, path: string, body?: unknown, extraHeaders?: Record<string, string>): Promise<T> {
+  const response = await fetch("api/v1/" + path, {
     method,
     headers: {
       Accept: "application/json",
       // Prevents the browser from showing its own password prompt.
       "X-Mainstay-Console": "1",
       ...(body === undefined ? {} : { "Content-Type": "application/json" }),
-      ...more,
+      ...extraHeaders,
     },
     body: body === undefined ? null : body instanceof Blob ? body : JSON.stringify(body),
     cache: "no-store",
-    signal: AbortSignal.timeout(method === "GET" ? DEADLINE_MS : CHANGE_DEADLINE_MS),
+    signal: AbortSignal.timeout(method === "GET" ? READ_TIMEOUT_MS : WRITE_TIMEOUT_MS),
   });
-  const text = await answer.text();
+  const text = await response.text();
   const value = text.startsWith("{") ? JSON.parse(text) : {};
-  if (!answer.ok) {
+  if (!response.ok) {
     const allowed = value.allowed ? ` Allowed: ${value.allowed}.` : "";
-    throw new Refusal(answer.status, value.message ? asSentence(value.message) + allowed : `The node returned HTTP ${answer.status}.`);
+    throw new ApiError(response.status, value.message ? asSentence(value.message) + allowed : `The node returned HTTP ${response.status}.`);
   }
   return value as T;
 }
@@ -65,12 +65,12 @@ function asSentence(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1) + (/[.!?]$/.test(text) ? "" : ".");
 }
 
-export const ONLY_NEW = { "If-None-Match": "*" };
+export const CREATE_ONLY = { "If-None-Match": "*" };
 
 export const name = encodeURIComponent;
 
-export function part({ page, pageSize, name: wanted, sort, reverse }: Part): string {
-  return `page=${page}&pageSize=${pageSize}&name=${name(wanted)}&sort=${sort}&reverse=${reverse}`;
+export function listQuery({ page, pageSize, name: filter, sort, reverse }: ListQuery): string {
+  return `page=${page}&pageSize=${pageSize}&name=${name(filter)}&sort=${sort}&reverse=${reverse}`;
 }
 
 /** Fetches a complete list. */

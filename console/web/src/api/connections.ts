@@ -1,6 +1,6 @@
 /** Messaging connections, channels and consumers. */
-import { type Fields, type Page, type Part, call, name, part } from "./call";
-import { within } from "./messaging";
+import { type Fields, type Page, type ListQuery, call, name, listQuery } from "./call";
+import { vhostPath } from "./messaging";
 
 export interface Connection {
   id: string;
@@ -36,7 +36,7 @@ export interface Channel {
   consumerItems: Consumer[];
 }
 
-export interface OneConnection extends Connection {
+export interface ConnectionDetails extends Connection {
   clientProperties: Fields;
   authMechanism: string;
   channelMax: number;
@@ -64,14 +64,14 @@ export interface Consumer {
   lag?: number;
 }
 
-const CLOSED = "closed by an operator through the console";
+const CLOSE_REASON = "closed by an operator through the console";
 
 export const connectionsApi = {
-  connections: (wanted: Part) => call<Page<Connection>>("GET", "messaging/connections?" + part(wanted)),
-  connection: (id: string) => call<OneConnection>("GET", "messaging/connections/" + name(id)),
-  closeConnection: (id: string) => call<unknown>("DELETE", `messaging/connections/${name(id)}?reason=${name(CLOSED)}`),
+  connections: (query: ListQuery) => call<Page<Connection>>("GET", "messaging/connections?" + listQuery(query)),
+  connection: (id: string) => call<ConnectionDetails>("GET", "messaging/connections/" + name(id)),
+  closeConnection: (id: string) => call<unknown>("DELETE", `messaging/connections/${name(id)}?reason=${name(CLOSE_REASON)}`),
   closeChannel: (id: string, channel: number) =>
-    call<unknown>("DELETE", `messaging/connections/${name(id)}/channels/${channel}?reason=${name(CLOSED)}`),
-  consumers: (vhost: string, queue: string, wanted: Part) =>
-    call<Page<Consumer>>("GET", `${within(vhost, "consumers")}&queue=${name(queue)}&${part(wanted)}`),
+    call<unknown>("DELETE", `messaging/connections/${name(id)}/channels/${channel}?reason=${name(CLOSE_REASON)}`),
+  consumers: (vhost: string, queue: string, query: ListQuery) =>
+    call<Page<Consumer>>("GET", `${vhostPath(vhost, "consumers")}&queue=${name(queue)}&${listQuery(query)}`),
 };

@@ -2,9 +2,9 @@
 import { call, items, name } from "./call";
 
 /** The number of child znodes per page. */
-export const ZNODES = 100;
+export const ZNODE_PAGE_SIZE = 100;
 
-export interface Child {
+export interface ZnodeSummary {
   path: string;
   bytes: number;
   children: number;
@@ -17,7 +17,7 @@ export interface Child {
   ttlMs?: number;
 }
 
-export interface Znode extends Child {
+export interface Znode extends ZnodeSummary {
   czxid: number;
   mzxid: number;
   /** The number of this node's clients that watch the znode. */
@@ -26,7 +26,7 @@ export interface Znode extends Child {
   /** The data, in `base64` if it is binary. Both fields are absent if the znode has no data. */
   text?: string;
   base64?: string;
-  items: Child[];
+  items: ZnodeSummary[];
 }
 
 export interface ClientSession {
@@ -38,14 +38,14 @@ export interface ClientSession {
   client: string;
 }
 
-export interface OneClientSession extends ClientSession {
+export interface ClientSessionDetails extends ClientSession {
   znodeCount: number;
   znodes: string[];
   watchCount: number;
   watches: string[];
 }
 
-export interface Holding {
+export interface LockHolder {
   holder: string;
   session: string;
   permits: number;
@@ -56,15 +56,15 @@ export interface Holding {
 export interface Lock {
   name: string;
   of: number;
-  held: Holding[];
-  waiting: Holding[];
+  held: LockHolder[];
+  waiting: LockHolder[];
 }
 
 export const coordinationApi = {
   /** @param after lists the children after this name, or from the start if it is empty */
   znode: (path: string, after: string) =>
-    call<Znode>("GET", `coordination/znodes?path=${name(path)}&after=${name(after)}&limit=${ZNODES}`),
+    call<Znode>("GET", `coordination/znodes?path=${name(path)}&after=${name(after)}&limit=${ZNODE_PAGE_SIZE}`),
   clientSessions: () => call<{ items: ClientSession[]; total: number }>("GET", "coordination/sessions?limit=1000"),
-  clientSession: (id: string) => call<OneClientSession>("GET", "coordination/sessions/" + name(id)),
+  clientSession: (id: string) => call<ClientSessionDetails>("GET", "coordination/sessions/" + name(id)),
   locks: () => items<Lock>("coordination/locks"),
 };

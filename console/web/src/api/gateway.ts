@@ -1,5 +1,5 @@
 /** Gateway routes. */
-import { type Page, type Part, call, part } from "./call";
+import { type Page, type ListQuery, call, listQuery } from "./call";
 
 /** Request counters since the node started. */
 export interface RouteTotals {
@@ -25,7 +25,7 @@ export interface RoutePage extends Page<Route> {
 }
 
 /** How the gateway would handle a request. */
-export interface Explained {
+export interface RouteExplanation {
   /** Empty if no route matches. */
   route: string;
   /** The status if the gateway responds itself, or 0 if it forwards the request. */
@@ -41,7 +41,7 @@ export interface Explained {
 }
 
 export const gatewayApi = {
-  routes: (wanted: Part) => call<RoutePage>("GET", "gateway/routes?" + part(wanted)),
+  routes: (query: ListQuery) => call<RoutePage>("GET", "gateway/routes?" + listQuery(query)),
   explain: (request: { method: string; url: string; headers: Record<string, string>; client: string }) =>
-    call<Explained>("POST", "gateway/explain", request),
+    call<RouteExplanation>("POST", "gateway/explain", request),
 };

@@ -1,5 +1,5 @@
 /** Virtual hosts and their resources. */
-import { type Done, type Fields, type Page, type Part, call, items, name, part } from "./call";
+import { type WriteResult, type Fields, type Page, type ListQuery, call, items, name, listQuery } from "./call";
 
 /** Clients choose names, keys, tags, headers and payloads, so render them only with `Text`. */
 export interface Vhost {
@@ -37,7 +37,7 @@ export interface Limit {
 }
 
 /** The result of importing a definitions file. */
-export interface Loaded {
+export interface ImportResult {
   items: number;
   leftOut: string[];
   refused: string[];
@@ -124,40 +124,40 @@ export interface NewMessage {
   persistent: boolean;
 }
 
-export interface Moved {
+export interface MoveResult {
   moved: number;
   ready: number;
   stopped: string;
 }
 
 /** Builds a messaging API path that is scoped to a virtual host. */
-export function within(vhost: string, path: string, ...names: string[]): string {
+export function vhostPath(vhost: string, path: string, ...names: string[]): string {
   return "messaging/" + [path, ...names.map(name)].join("/") + "?vhost=" + name(vhost);
 }
 
 export const messagingApi = {
   vhosts: () => items<Vhost>("messaging/vhosts"),
   putVhost: (vhost: string, description: string, defaultQueueType?: string) =>
-    call<Done>("PUT", "messaging/vhosts/" + name(vhost), { description, defaultQueueType }),
-  deleteVhost: (vhost: string) => call<Done>("DELETE", "messaging/vhosts/" + name(vhost)),
+    call<WriteResult>("PUT", "messaging/vhosts/" + name(vhost), { description, defaultQueueType }),
+  deleteVhost: (vhost: string) => call<WriteResult>("DELETE", "messaging/vhosts/" + name(vhost)),
   vhostLimits: () => items<Limit>("messaging/vhost-limits"),
   putVhostLimit: (vhost: string, limit: string, most: number) =>
-    call<Done>("PUT", `messaging/vhost-limits/${name(vhost)}/${limit}`, { most }),
-  deleteVhostLimit: (vhost: string, limit: string) => call<Done>("DELETE", `messaging/vhost-limits/${name(vhost)}/${limit}`),
-  policies: (vhost: string) => items<Policy>(within(vhost, "policies")),
+    call<WriteResult>("PUT", `messaging/vhost-limits/${name(vhost)}/${limit}`, { most }),
+  deleteVhostLimit: (vhost: string, limit: string) => call<WriteResult>("DELETE", `messaging/vhost-limits/${name(vhost)}/${limit}`),
+  policies: (vhost: string) => items<Policy>(vhostPath(vhost, "policies")),
   putPolicy: (vhost: string, policy: string, body: Omit<Policy, "vhost" | "name">) =>
-    call<Done>("PUT", within(vhost, "policies", policy), body),
+    call<WriteResult>("PUT", vhostPath(vhost, "policies", policy), body),
   deletePolicy: (vhost: string, policy: string, operator: boolean) =>
-    call<Done>("DELETE", `${within(vhost, "policies", policy)}&operator=${operator}`),
+    call<WriteResult>("DELETE", `${vhostPath(vhost, "policies", policy)}&operator=${operator}`),
   permissions: () => items<Permission>("messaging/permissions"),
-  putPermission: ({ vhost, user, ...rights }: Permission) => call<Done>("PUT", within(vhost, "permissions", user), rights),
-  deletePermission: ({ vhost, user }: Permission) => call<Done>("DELETE", within(vhost, "permissions", user)),
+  putPermission: ({ vhost, user, ...patterns }: Permission) => call<WriteResult>("PUT", vhostPath(vhost, "permissions", user), patterns),
+  deletePermission: ({ vhost, user }: Permission) => call<WriteResult>("DELETE", vhostPath(vhost, "permissions", user)),
   definitions: () => call<Fields>("GET", "messaging/definitions"),
-  loadDefinitions: (file: File) => call<Loaded>("POST", "messaging/definitions", file),
-  queues: (vhost: string, wanted: Part) => call<Page<Queue>>("GET", within(vhost, "queues") + "&" + part(wanted)),
-  queue: (vhost: string, queue: string) => call<Queue>("GET", within(vhost, "queues", queue)),
-  createQueue: (vhost: string, queue: string, body: Fields) => call<Done>("PUT", within(vhost, "queues", queue), body),
-  deleteQueue: (vhost: string, queue: string) => call<unknown>("DELETE", within(vhost, "queues", queue)),
+  loadDefinitions: (file: File) => call<ImportResult>("POST", "messaging/definitions", file),
+  queues: (vhost: string, query: ListQuery) => call<Page<Queue>>("GET", vhostPath(vhost, "queues") + "&" + listQuery(query)),
+  queue: (vhost: string, queue: string) => call<Queue>("GET", vhostPath(vhost, "queues", queue)),
+  createQueue: (vhost: string, queue: string, body: Fields) => call<WriteResult>("PUT", vhostPath(vhost, "queues", queue), body),
+  deleteQueue: (vhost: string, queue: string) => call<unknown>("DELETE", vhostPath(vhost, "queues", queue)),
   purgeQueue: (vhost: string, queue: string) =>
     call<{ messages: number }>("POST", `messaging/queues/${name(queue)}/purge?vhost=${name(vhost)}`),
   /** @param find the text to search for, or empty to match every message */
@@ -167,21 +167,21 @@ export const messagingApi = {
       `messaging/queues/${name(queue)}/messages?vhost=${name(vhost)}&count=${count}&bodyBytes=${bodyBytes}&find=${name(find)}`,
     ),
   move: (vhost: string, queue: string, target: string, limit: number) =>
-    call<Moved>("POST", `messaging/queues/${name(queue)}/move?vhost=${name(vhost)}`, { target, limit }),
-  publish: (vhost: string, message: NewMessage) => call<{ queues: number }>("POST", within(vhost, "publish"), message),
-  exchanges: (vhost: string, wanted: Part) => call<Page<Exchange>>("GET", within(vhost, "exchanges") + "&" + part(wanted)),
-  exchange: (vhost: string, exchange: string) => call<Exchange>("GET", within(vhost, "exchanges", exchange)),
-  createExchange: (vhost: string, exchange: string, body: Fields) => call<Done>("PUT", within(vhost, "exchanges", exchange), body),
-  deleteExchange: (vhost: string, exchange: string) => call<unknown>("DELETE", within(vhost, "exchanges", exchange)),
-  bind: (vhost: string, binding: Omit<Binding, "vhost">) => call<Done>("POST", within(vhost, "bindings"), binding),
+    call<MoveResult>("POST", `messaging/queues/${name(queue)}/move?vhost=${name(vhost)}`, { target, limit }),
+  publish: (vhost: string, message: NewMessage) => call<{ queues: number }>("POST", vhostPath(vhost, "publish"), message),
+  exchanges: (vhost: string, query: ListQuery) => call<Page<Exchange>>("GET", vhostPath(vhost, "exchanges") + "&" + listQuery(query)),
+  exchange: (vhost: string, exchange: string) => call<Exchange>("GET", vhostPath(vhost, "exchanges", exchange)),
+  createExchange: (vhost: string, exchange: string, body: Fields) => call<WriteResult>("PUT", vhostPath(vhost, "exchanges", exchange), body),
+  deleteExchange: (vhost: string, exchange: string) => call<unknown>("DELETE", vhostPath(vhost, "exchanges", exchange)),
+  bind: (vhost: string, binding: Omit<Binding, "vhost">) => call<WriteResult>("POST", vhostPath(vhost, "bindings"), binding),
   unbind: (vhost: string, { source, destination, toExchange, routingKey, arguments: table }: Binding) =>
-    call<Done>("POST", within(vhost, "bindings/remove"), { source, destination, toExchange, routingKey, arguments: table }),
-  bindings: (vhost: string, wanted: Part) => call<Page<Binding>>("GET", within(vhost, "bindings") + "&" + part(wanted)),
-  bindingsFrom: (vhost: string, source: string, wanted: Part) =>
-    call<Page<Binding>>("GET", `${within(vhost, "bindings")}&source=${name(source)}&${part(wanted)}`),
-  bindingsTo: (vhost: string, destination: string, toExchange: boolean, wanted: Part) =>
+    call<WriteResult>("POST", vhostPath(vhost, "bindings/remove"), { source, destination, toExchange, routingKey, arguments: table }),
+  bindings: (vhost: string, query: ListQuery) => call<Page<Binding>>("GET", vhostPath(vhost, "bindings") + "&" + listQuery(query)),
+  bindingsFrom: (vhost: string, source: string, query: ListQuery) =>
+    call<Page<Binding>>("GET", `${vhostPath(vhost, "bindings")}&source=${name(source)}&${listQuery(query)}`),
+  bindingsTo: (vhost: string, destination: string, toExchange: boolean, query: ListQuery) =>
     call<Page<Binding>>(
       "GET",
-      `${within(vhost, "bindings")}&destination=${name(destination)}&toExchange=${toExchange}&${part(wanted)}`,
+      `${vhostPath(vhost, "bindings")}&destination=${name(destination)}&toExchange=${toExchange}&${listQuery(query)}`,
     ),
 };

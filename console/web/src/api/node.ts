@@ -120,7 +120,7 @@ export interface Rebalance {
 }
 
 /** Proposed moves of data replicas to other nodes. */
-export interface Copies {
+export interface ReplicaMoves {
   /** Why no replicas can move now, or empty if they can. */
   objection: string;
   moves: { from: number; fromName: string; to: number; toName: string; why: string; steps: string[] }[];
@@ -182,8 +182,8 @@ export interface Session {
 
 export const nodeApi = {
   overview: async (): Promise<Overview> => {
-    const seen = await call<Omit<Overview, "messaging"> & Partial<Overview>>("GET", "overview");
-    return { ...seen, messaging: seen.messaging ?? NO_MESSAGING };
+    const response = await call<Omit<Overview, "messaging"> & Partial<Overview>>("GET", "overview");
+    return { ...response, messaging: response.messaging ?? NO_MESSAGING };
   },
   history: (lastMs: number, stepMs: number) => call<History>("GET", `history?lastMs=${lastMs}&stepMs=${stepMs}`),
   cluster: () => call<Cluster>("GET", "cluster"),
@@ -197,10 +197,10 @@ export const nodeApi = {
     call<unknown>("DELETE", `cluster/nodes/${node}?lose-data=${losingData}`),
   /** Measures the load for `seconds` before it plans the transfers. */
   rebalance: (seconds: number, dryRun: boolean) => call<Rebalance>("POST", "cluster/rebalance", { seconds, dryRun }),
-  copies: () => call<Copies>("GET", "cluster/copies"),
-  moveCopies: (from: number, to: number) => call<unknown>("POST", "cluster/copies", { from: `${from}`, to: `${to}` }),
-  keepCopies: (node: number) => call<unknown>("PUT", `cluster/nodes/${node}/copies`),
-  keepNode: (node: number) => call<unknown>("DELETE", `cluster/nodes/${node}/replaced`),
+  replicaMoves: () => call<ReplicaMoves>("GET", "cluster/copies"),
+  moveReplicas: (from: number, to: number) => call<unknown>("POST", "cluster/copies", { from: `${from}`, to: `${to}` }),
+  cancelReplicaMove: (node: number) => call<unknown>("PUT", `cluster/nodes/${node}/copies`),
+  cancelReplacement: (node: number) => call<unknown>("DELETE", `cluster/nodes/${node}/replaced`),
   session: () => call<Session>("GET", "session"),
   signIn: (user: string, password: string) => call<Session>("POST", "session", { user, password }),
   signOut: () => call<unknown>("DELETE", "session"),

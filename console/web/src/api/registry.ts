@@ -1,5 +1,5 @@
 /** Services and their instances. */
-import { type Done, call, name } from "./call";
+import { type WriteResult, call, name } from "./call";
 
 export interface Service {
   service: string;
@@ -81,22 +81,22 @@ export interface Change {
   instance: Instance;
 }
 
-function ofInstance({ service, instanceId }: Instance, namespace: string, what = "", value?: string): string {
-  const path = `registry/instances/${name(service)}/${name(instanceId)}${what}?namespace=${name(namespace)}`;
+function instancePath({ service, instanceId }: Instance, namespace: string, suffix = "", value?: string): string {
+  const path = `registry/instances/${name(service)}/${name(instanceId)}${suffix}?namespace=${name(namespace)}`;
   return value === undefined ? path : `${path}&value=${name(value)}`;
 }
 
 export const registryApi = {
   protection: () => call<Protection>("GET", "registry/protection"),
-  protect: (enabled: boolean) => call<Done>("PUT", "registry/protection?enabled=" + enabled),
-  letGo: (namespace: string) => call<Done>("POST", "registry/protection/release?namespace=" + name(namespace)),
+  protect: (enabled: boolean) => call<WriteResult>("PUT", "registry/protection?enabled=" + enabled),
+  releaseProtected: (namespace: string) => call<WriteResult>("POST", "registry/protection/release?namespace=" + name(namespace)),
   setStatus: (namespace: string, instance: Instance, status: string) =>
-    call<Done>("PUT", ofInstance(instance, namespace, "/status", status)),
-  clearStatus: (namespace: string, instance: Instance) => call<Done>("DELETE", ofInstance(instance, namespace, "/status")),
+    call<WriteResult>("PUT", instancePath(instance, namespace, "/status", status)),
+  clearStatus: (namespace: string, instance: Instance) => call<WriteResult>("DELETE", instancePath(instance, namespace, "/status")),
   setWeight: (namespace: string, instance: Instance, weight: string) =>
-    call<Done>("PUT", ofInstance(instance, namespace, "/weight", weight)),
-  clearWeight: (namespace: string, instance: Instance) => call<Done>("DELETE", ofInstance(instance, namespace, "/weight")),
-  removeInstance: (namespace: string, instance: Instance) => call<Done>("DELETE", ofInstance(instance, namespace)),
+    call<WriteResult>("PUT", instancePath(instance, namespace, "/weight", weight)),
+  clearWeight: (namespace: string, instance: Instance) => call<WriteResult>("DELETE", instancePath(instance, namespace, "/weight")),
+  removeInstance: (namespace: string, instance: Instance) => call<WriteResult>("DELETE", instancePath(instance, namespace)),
   namespaces: async () => (await call<{ items: Namespace[] }>("GET", "registry/namespaces")).items,
   services: async (namespace: string) =>
     (await call<{ items: Service[] }>("GET", "registry/services?namespace=" + name(namespace))).items,

@@ -1,5 +1,5 @@
 /** Users and their tokens. */
-import { type Fields, call, items, name, ONLY_NEW } from "./call";
+import { type Fields, call, items, name, CREATE_ONLY } from "./call";
 
 export interface User {
   name: string;
@@ -14,7 +14,7 @@ export interface User {
 export const usersApi = {
   users: () => items<User>("users"),
   /** The response contains a generated password if the request had none. */
-  addUser: (user: string, body: Fields) => call<{ password?: string; first: boolean }>("PUT", "users/" + name(user), body, ONLY_NEW),
+  addUser: (user: string, body: Fields) => call<{ password?: string; first: boolean }>("PUT", "users/" + name(user), body, CREATE_ONLY),
   changeUser: (user: string, body: Fields) => call<unknown>("PUT", "users/" + name(user), body),
   deleteUser: (user: string) => call<unknown>("DELETE", "users/" + name(user)),
   changePassword: (user: string, password: string, current: string) =>

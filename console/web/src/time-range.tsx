@@ -1,9 +1,9 @@
-import { showAs, usePlace } from "./address";
+import { setViewParams, useHashLocation } from "./hash-router";
 import { api } from "./api";
-import { useFollowed } from "./followed";
+import { usePolled } from "./polling";
 import { samples, useLive, type Sample } from "./live";
 
-interface Span {
+interface TimeRange {
   title: string;
   spanS: number;
   /** The interval between two samples that the node stores. */
@@ -11,13 +11,13 @@ interface Span {
 }
 
 const NOW = "5min";
-const SPANS: Record<string, Span> = {
+const TIME_RANGES: Record<string, TimeRange> = {
   [NOW]: { title: "Last five minutes", spanS: 300, stepMs: 5_000 },
   hour: { title: "Last hour", spanS: 3_600, stepMs: 5_000 },
   day: { title: "Last day", spanS: 86_400, stepMs: 60_000 },
 };
 
-export interface Past {
+export interface MetricHistory {
   history: Sample[];
   spanS: number;
 }
@@ -26,11 +26,11 @@ export interface Past {
  * Returns the node's metrics for the time range in the URL. The five-minute range updates every
  * second, and longer ranges as the node records samples.
  */
-export function usePast(): Past {
+export function useMetricHistory(): MetricHistory {
   const { history } = useLive();
-  const span = useSpan();
-  const { title, spanS, stepMs } = SPANS[span]!;
-  const { value } = useFollowed<Sample[]>(
+  const span = useTimeRange();
+  const { title, spanS, stepMs } = TIME_RANGES[span]!;
+  const { value } = usePolled<Sample[]>(
     title,
     async () => (span === NOW ? [] : samples(await api.history(spanS * 1_000, stepMs))),
     0,
@@ -39,20 +39,20 @@ export function usePast(): Past {
   return { history: span === NOW ? history : (value ?? []), spanS };
 }
 
-function useSpan(): string {
-  const asked = usePlace().shown.get("last") ?? NOW;
-  return Object.hasOwn(SPANS, asked) ? asked : NOW;
+function useTimeRange(): string {
+  const requested = useHashLocation().params.get("last") ?? NOW;
+  return Object.hasOwn(TIME_RANGES, requested) ? requested : NOW;
 }
 
 /** The heading above the charts, with the time range selector. */
-export function SpanTitle() {
-  const span = useSpan();
+export function TimeRangeTitle() {
+  const span = useTimeRange();
   return (
     <div class="title span">
-      <h2>{SPANS[span]!.title}</h2>
+      <h2>{TIME_RANGES[span]!.title}</h2>
       <div class="choices" role="group" aria-label="Time range">
         {Object.entries({ [NOW]: "5 min", hour: "Hour", day: "Day" }).map(([name, label]) => (
-          <button key={name} type="button" aria-pressed={span === name} onClick={() => showAs({ last: name === NOW ? "" : name }, true)}>
+          <button key={name} type="button" aria-pressed={span === name} onClick={() => setViewParams({ last: name === NOW ? "" : name }, true)}>
             {label}
           </button>
         ))}

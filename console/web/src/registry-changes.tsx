@@ -1,4 +1,4 @@
-import { useServiceLink } from "./address";
+import { useServiceLink } from "./hash-router";
 import { timeOfDay } from "./format";
 import { isFresh, useLive } from "./live";
 import { Status } from "./status";

@@ -1,14 +1,14 @@
 import { useEffect, useReducer } from "preact/hooks";
 
 /** The parsed URL hash: the path segments after `#/`, and the view parameters after `?`. */
-export interface Place {
+export interface HashLocation {
   names: string[];
-  shown: URLSearchParams;
+  params: URLSearchParams;
 }
 
-const MOVED = "placechange";
+const LOCATION_EVENT = "placechange";
 /** The last query of each path, so that a list keeps its view when the user returns to it. */
-const remembered = new Map<string, string>();
+const lastQueries = new Map<string, string>();
 
 function parts(): [path: string, query: string] {
   const hash = location.hash.replace(/^#\/?/, "");
@@ -24,46 +24,46 @@ function decoded(part: string): string {
   }
 }
 
-export function usePlace(): Place {
-  const [, again] = useReducer<number, void>((n) => n + 1, 0);
+export function useHashLocation(): HashLocation {
+  const [, rerender] = useReducer<number, void>((n) => n + 1, 0);
   useEffect(() => {
-    const follow = () => again();
-    addEventListener("hashchange", follow);
-    addEventListener(MOVED, follow);
+    const onChange = () => rerender();
+    addEventListener("hashchange", onChange);
+    addEventListener(LOCATION_EVENT, onChange);
     return () => {
-      removeEventListener("hashchange", follow);
-      removeEventListener(MOVED, follow);
+      removeEventListener("hashchange", onChange);
+      removeEventListener(LOCATION_EVENT, onChange);
     };
   }, []);
   const [path, query] = parts();
-  remembered.set(path, query);
-  return { names: path.split("/").map(decoded), shown: new URLSearchParams(query) };
+  lastQueries.set(path, query);
+  return { names: path.split("/").map(decoded), params: new URLSearchParams(query) };
 }
 
 /**
  * Updates the view parameters of the current path. An empty value removes its parameter.
  *
- * @param step whether to add a browser history entry; false for keystrokes in a search field
+ * @param addToHistory whether to add a browser history entry; false for keystrokes in a search field
  */
-export function showAs(changes: Record<string, string>, step: boolean) {
+export function setViewParams(changes: Record<string, string>, addToHistory: boolean) {
   const [path, query] = parts();
-  const shown = new URLSearchParams(query);
+  const params = new URLSearchParams(query);
   for (const [name, value] of Object.entries(changes)) {
     if (value === "") {
-      shown.delete(name);
+      params.delete(name);
     } else {
-      shown.set(name, value);
+      params.set(name, value);
     }
   }
-  const address = hashOf(path, shown);
+  const address = hashOf(path, params);
   if (address !== location.hash) {
-    history[step ? "pushState" : "replaceState"](null, "", address);
-    dispatchEvent(new Event(MOVED));
+    history[addToHistory ? "pushState" : "replaceState"](null, "", address);
+    dispatchEvent(new Event(LOCATION_EVENT));
   }
 }
 
-function hashOf(path: string, shown: URLSearchParams): string {
-  const query = shown.toString();
+function hashOf(path: string, params: URLSearchParams): string {
+  const query = params.toString();
   return "#/" + path + (query === "" ? "" : "?" + query);
 }
 
@@ -77,22 +77,22 @@ export function link(page: string, ...names: string[]): string {
 }
 
 /** Builds a link to a console page with view parameters. */
-export function linkAs(shown: Record<string, string>, page: string, ...names: string[]): string {
-  const given = Object.entries(shown).filter(([, value]) => value !== "");
+export function linkWithParams(params: Record<string, string>, page: string, ...names: string[]): string {
+  const given = Object.entries(params).filter(([, value]) => value !== "");
   return hashOf(pathOf([page, ...names]), new URLSearchParams(given));
 }
 
 /** Builds a link back to a list, with its last view parameters. */
 export function linkBack(page: string, ...names: string[]): string {
   const path = pathOf([page, ...names]);
-  return hashOf(path, new URLSearchParams(remembered.get(path) ?? ""));
+  return hashOf(path, new URLSearchParams(lastQueries.get(path) ?? ""));
 }
 
 /** Builds links to a service, or to all services, that keep the view of the service list. */
 export function useServiceLink(): (service?: string) => string {
-  const kept = Object.fromEntries([...usePlace().shown].filter(([name]) => !name.startsWith(INSTANCES)));
-  return (service) => (service === undefined ? linkAs(kept, "registry") : linkAs(kept, "registry", service));
+  const kept = Object.fromEntries([...useHashLocation().params].filter(([name]) => !name.startsWith(INSTANCE_PARAM_PREFIX)));
+  return (service) => (service === undefined ? linkWithParams(kept, "registry") : linkWithParams(kept, "registry", service));
 }
 
 /** The prefix of the view parameters of a service's instance list. */
-export const INSTANCES = "i-";
+export const INSTANCE_PARAM_PREFIX = "i-";

@@ -1,12 +1,12 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import { Refusal } from "./api";
+import { ApiError } from "./api";
 
-const NOT_SOONER_MS = 250;
+const MIN_INTERVAL_MS = 250;
 
-interface Followed<T> {
+interface Polled<T> {
   value: T | null;
   /** True if the node returned 404. */
-  gone: boolean;
+  notFound: boolean;
   /** The node's error message, or empty. */
   problem: string;
 }
@@ -14,20 +14,20 @@ interface Followed<T> {
 /**
  * Returns the latest result of `read`.
  *
- * Reads again when `epoch` increases, and every `everyMs` if that is set and the resource exists.
+ * Reads again when `epoch` increases, and every `intervalMs` if that is set and the resource exists.
  * Changes in quick succession cause one request. A response for a previous `key` is discarded.
  */
-export function useFollowed<T>(key: string, read: () => Promise<T>, epoch: number, everyMs?: number): Followed<T> {
-  const [followed, setFollowed] = useState<Followed<T> & { key: string }>({ key, value: null, gone: false, problem: "" });
-  const reader = useRef(new Reader());
+export function usePolled<T>(key: string, read: () => Promise<T>, epoch: number, intervalMs?: number): Polled<T> {
+  const [polled, setPolled] = useState<Polled<T> & { key: string }>({ key, value: null, notFound: false, problem: "" });
+  const poller = useRef(new Poller());
   useEffect(() => {
-    reader.current.begin(read, everyMs, (value, gone, problem) =>
-      setFollowed((before) => ({ key, value: value ?? (before.key === key ? before.value : null), gone, problem })),
+    poller.current.start(read, intervalMs, (value, notFound, problem) =>
+      setPolled((before) => ({ key, value: value ?? (before.key === key ? before.value : null), notFound, problem })),
     );
-    return () => reader.current.end();
+    return () => poller.current.stop();
   }, [key]);
-  useEffect(() => reader.current.soon(), [key, epoch]);
-  return followed.key === key ? followed : { value: null, gone: false, problem: "" };
+  useEffect(() => poller.current.requestPoll(), [key, epoch]);
+  return polled.key === key ? polled : { value: null, notFound: false, problem: "" };
 }
 
 /** Reads in flight. */
@@ -51,37 +51,37 @@ export async function withoutPolling(change: () => Promise<void>): Promise<void>
 }
 
 /** Polls one resource, with at most one request in flight and one pending. */
-class Reader {
+class Poller {
   private generation = 0;
   private timer = 0;
   private busy = false;
-  private again = false;
+  private pending = false;
   private lastMs = 0;
   private read: () => Promise<unknown> = async () => null;
-  private show: (value: never, gone: boolean, problem: string) => void = () => {};
-  private everyMs: number | undefined;
+  private show: (value: never, notFound: boolean, problem: string) => void = () => {};
+  private intervalMs: number | undefined;
 
-  begin<T>(read: () => Promise<T>, everyMs: number | undefined, show: (value: T | null, gone: boolean, problem: string) => void) {
+  start<T>(read: () => Promise<T>, intervalMs: number | undefined, show: (value: T | null, notFound: boolean, problem: string) => void) {
     this.generation++;
     this.read = read;
-    this.everyMs = everyMs;
+    this.intervalMs = intervalMs;
     this.show = show as typeof this.show;
     this.busy = false;
-    this.again = false;
+    this.pending = false;
     this.lastMs = 0;
   }
 
-  end() {
+  stop() {
     this.generation++;
     clearTimeout(this.timer);
   }
 
-  soon() {
+  requestPoll() {
     if (this.busy) {
-      this.again = true;
+      this.pending = true;
       return;
     }
-    this.in(Math.max(0, this.lastMs + NOT_SOONER_MS - performance.now()));
+    this.in(Math.max(0, this.lastMs + MIN_INTERVAL_MS - performance.now()));
   }
 
   private in(ms: number) {
@@ -90,15 +90,15 @@ class Reader {
   }
 
   private async now() {
-    if (this.lastMs > 0 && (changes > 0 || performance.now() - changedMs < NOT_SOONER_MS)) {
-      this.in(NOT_SOONER_MS);
+    if (this.lastMs > 0 && (changes > 0 || performance.now() - changedMs < MIN_INTERVAL_MS)) {
+      this.in(MIN_INTERVAL_MS);
       return;
     }
     const generation = this.generation;
     this.busy = true;
     this.lastMs = performance.now();
     let value: unknown = null;
-    let gone = false;
+    let notFound = false;
     let problem = "";
     const read = this.read();
     reads.add(read);
@@ -106,22 +106,22 @@ class Reader {
       value = await read;
     } catch (failure) {
       // `Live` detects and reports a lost connection.
-      gone = failure instanceof Refusal && failure.status === 404;
-      problem = failure instanceof Refusal && !gone && failure.status !== 401 ? failure.message : "";
+      notFound = failure instanceof ApiError && failure.status === 404;
+      problem = failure instanceof ApiError && !notFound && failure.status !== 401 ? failure.message : "";
     }
     reads.delete(read);
     if (generation !== this.generation) {
       return;
     }
     this.busy = false;
-    if (value !== null || gone || problem !== "") {
-      this.show(value as never, gone, problem);
+    if (value !== null || notFound || problem !== "") {
+      this.show(value as never, notFound, problem);
     }
-    if (this.again) {
-      this.again = false;
-      this.soon();
-    } else if (this.everyMs !== undefined && !gone) {
-      this.in(this.everyMs);
+    if (this.pending) {
+      this.pending = false;
+      this.requestPoll();
+    } else if (this.intervalMs !== undefined && !notFound) {
+      this.in(this.intervalMs);
     }
   }
 }

@@ -1,22 +1,22 @@
 import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
-import { link, showAs, usePlace } from "./address";
-import { api, type Page, type Part } from "./api";
+import { link, setViewParams, useHashLocation } from "./hash-router";
+import { api, type Page, type ListQuery } from "./api";
 import { count } from "./format";
-import { useFollowed } from "./followed";
-import { plain } from "./text";
+import { usePolled } from "./polling";
+import { plainText } from "./text";
 
-export const SIZE = 50;
-const VHOSTS_EVERY_MS = 5_000;
+export const PAGE_SIZE = 50;
+const VHOST_POLL_INTERVAL_MS = 5_000;
 export const DEFAULT_VHOST = "/";
 
 /** Requests only the first page. For lists that are usually short and say so if truncated. */
-export const FIRST: Part = { page: 1, pageSize: 100, name: "", sort: "", reverse: false };
+export const FIRST_PAGE: ListQuery = { page: 1, pageSize: 100, name: "", sort: "", reverse: false };
 
-export interface PartOf {
-  part: Part;
+export interface ListControls {
+  part: ListQuery;
   find: (name: string) => void;
-  turn: (page: number) => void;
+  goToPage: (page: number) => void;
   order: (sort: string, highestFirst: boolean) => void;
 }
 
@@ -26,14 +26,14 @@ export interface PartOf {
  * @param sort the default sort column
  * @param list a parameter prefix that distinguishes several lists on one page
  */
-export function usePart(sort: string, list = ""): PartOf {
-  const { shown } = usePlace();
-  const read = (name: string) => shown.get(list + name) ?? "";
-  const show = (changes: Record<string, string>, step: boolean) =>
-    showAs(Object.fromEntries(Object.entries(changes).map(([name, value]) => [list + name, value])), step);
-  const part: Part = {
+export function useListControls(sort: string, list = ""): ListControls {
+  const { params } = useHashLocation();
+  const read = (name: string) => params.get(list + name) ?? "";
+  const show = (changes: Record<string, string>, addToHistory: boolean) =>
+    setViewParams(Object.fromEntries(Object.entries(changes).map(([name, value]) => [list + name, value])), addToHistory);
+  const part: ListQuery = {
     page: Math.max(1, Math.trunc(Number(read("page"))) || 1),
-    pageSize: SIZE,
+    pageSize: PAGE_SIZE,
     name: read("find"),
     sort: read("sort") || sort,
     reverse: read("reverse") === "true",
@@ -41,7 +41,7 @@ export function usePart(sort: string, list = ""): PartOf {
   return {
     part,
     find: (name) => show({ find: name, page: "" }, false),
-    turn: (page) => show({ page: page === 1 ? "" : String(page) }, true),
+    goToPage: (page) => show({ page: page === 1 ? "" : String(page) }, true),
     order: (by, highestFirst) => {
       const reverse = part.sort === by ? !part.reverse : highestFirst;
       show({ sort: by === sort ? "" : by, reverse: reverse ? "true" : "", page: "" }, true);
@@ -55,14 +55,14 @@ export function usePart(sort: string, list = ""): PartOf {
  * @param texts returns an item's searchable strings
  * @param orders the sort key of each sortable column
  */
-export function partOf<T>(
+export function pageOf<T>(
   all: T[],
-  part: Part,
+  part: ListQuery,
   texts: (item: T) => string[],
   orders: Record<string, (item: T) => string | number>,
 ): Page<T> {
-  const wanted = part.name.trim().toLowerCase();
-  const found = wanted === "" ? [...all] : all.filter((each) => texts(each).some((text) => text.toLowerCase().includes(wanted)));
+  const filter = part.name.trim().toLowerCase();
+  const found = filter === "" ? [...all] : all.filter((each) => texts(each).some((text) => text.toLowerCase().includes(filter)));
   const by = orders[part.sort];
   if (by !== undefined) {
     const sign = part.reverse ? -1 : 1;
@@ -76,14 +76,14 @@ export function partOf<T>(
 }
 
 interface HeadingProps {
-  list: PartOf;
+  list: ListControls;
   by: string;
   number?: boolean;
   children: ComponentChildren;
 }
 
 /** The heading of a sortable column. */
-export function Heading({ list, by, number = false, children }: HeadingProps) {
+export function SortableHeading({ list, by, number = false, children }: HeadingProps) {
   const { part, order } = list;
   const sorted = part.sort === by ? (part.reverse ? "descending" : "ascending") : undefined;
   return (
@@ -95,20 +95,20 @@ export function Heading({ list, by, number = false, children }: HeadingProps) {
   );
 }
 
-export function Pager({ page, turn }: { page: Page<unknown>; turn: (page: number) => void }) {
+export function Pager({ page, goToPage }: { page: Page<unknown>; goToPage: (page: number) => void }) {
   if (page.pages <= 1) {
     return null;
   }
-  const first = (page.page - 1) * SIZE + 1;
+  const first = (page.page - 1) * PAGE_SIZE + 1;
   return (
     <nav class="pager" aria-label="Pagination">
-      <button type="button" disabled={page.page <= 1} onClick={() => turn(page.page - 1)}>
+      <button type="button" disabled={page.page <= 1} onClick={() => goToPage(page.page - 1)}>
         Previous
       </button>
       <span>
         {count(first)} to {count(first + page.items.length - 1)} of {count(page.found)}
       </span>
-      <button type="button" disabled={page.page >= page.pages} onClick={() => turn(page.page + 1)}>
+      <button type="button" disabled={page.page >= page.pages} onClick={() => goToPage(page.page + 1)}>
         Next
       </button>
     </nav>
@@ -116,8 +116,8 @@ export function Pager({ page, turn }: { page: Page<unknown>; turn: (page: number
 }
 
 /** The virtual host selector, shown only if there are several. */
-export function Vhosts({ page, vhost }: { page: string[]; vhost: string }) {
-  const { value } = useFollowed("vhosts", api.vhosts, 0, VHOSTS_EVERY_MS);
+export function VhostSelector({ page, vhost }: { page: string[]; vhost: string }) {
+  const { value } = usePolled("vhosts", api.vhosts, 0, VHOST_POLL_INTERVAL_MS);
   if (value === null || value.length < 2) {
     return null;
   }
@@ -128,7 +128,7 @@ export function Vhosts({ page, vhost }: { page: string[]; vhost: string }) {
       <select value={vhost} onChange={(event) => (location.hash = link(first, ...others, event.currentTarget.value))}>
         {value.map((each) => (
           <option key={each.name} value={each.name}>
-            {plain(each.name)}
+            {plainText(each.name)}
           </option>
         ))}
       </select>
@@ -137,6 +137,6 @@ export function Vhosts({ page, vhost }: { page: string[]; vhost: string }) {
 }
 
 /** Scrolls to the top on mount, because the previous list may have been scrolled down. */
-export function useTop() {
+export function useScrollToTop() {
   useEffect(() => scrollTo(0, 0), []);
 }

@@ -1,33 +1,33 @@
 import { useState } from "preact/hooks";
 import { api, type Overview, type Protection, type Scope } from "./api";
 import { Dialog } from "./dialog";
-import { ago, count, counted, moment, timeOfDay } from "./format";
+import { ago, count, pluralize, dateTime, timeOfDay } from "./format";
 import { live, useLive, type Live } from "./live";
 import { Text } from "./text";
-import { linkAs } from "./address";
+import { linkWithParams } from "./hash-router";
 
 /** Builds the property that points a Spring application at this node. */
-export function clientLine(overview: Overview, namespace = "default"): string {
+export function eurekaProperty(overview: Overview, namespace = "default"): string {
   const address = overview.addresses.eureka ?? "http://localhost:8761";
   const eureka = new URL(address);
   // The node may be bound to a wildcard address. The console's own host name is known to work.
-  const within = namespace === "default" ? "" : "/ns/" + encodeURIComponent(namespace);
-  return `eureka.client.service-url.defaultZone=${eureka.protocol}//${location.hostname}:${eureka.port}${within}/eureka`;
+  const prefix = namespace === "default" ? "" : "/ns/" + encodeURIComponent(namespace);
+  return `eureka.client.service-url.defaultZone=${eureka.protocol}//${location.hostname}:${eureka.port}${prefix}/eureka`;
 }
 
 /** The empty state of the registry: its last change, if known, and how to register a service. */
 export function NoService({ overview, namespace }: { overview: Overview; namespace: string }) {
   const { events } = useLive();
   const last = events.find((each) => each.kind === "REGISTRY");
-  const was = last !== undefined || overview.registry.changes > 0;
+  const hadServices = last !== undefined || overview.registry.changes > 0;
   return (
     <div class="panel notice">
-      {was ? (
+      {hadServices ? (
         <p>
           No services are currently registered.{" "}
           {last !== undefined && (
             <>
-              The last change was at {moment(last.atMs)}: <Text value={last.text} />.
+              The last change was at {dateTime(last.atMs)}: <Text value={last.text} />.
             </>
           )}{" "}
           Running applications register again automatically. For a new Spring application with the Eureka client, add
@@ -36,7 +36,7 @@ export function NoService({ overview, namespace }: { overview: Overview; namespa
       ) : (
         <p>No services are registered. Add this property to a Spring application with the Eureka client and start it:</p>
       )}
-      <pre tabIndex={0}>{clientLine(overview, namespace)}</pre>
+      <pre tabIndex={0}>{eurekaProperty(overview, namespace)}</pre>
       <p>It will appear here automatically.</p>
     </div>
   );
@@ -58,44 +58,44 @@ export function ConnectionLost({ live }: { live: Live }) {
 }
 
 /** Returns the scopes whose evictions are suspended, the global scope first. */
-export function heldScopes({ enabled, global, services }: Protection): Scope[] {
+export function protectedScopes({ enabled, global, services }: Protection): Scope[] {
   return enabled ? [global, ...services].filter((scope) => scope.tripped) : [];
 }
 
 /** The registry's banner, shown while evictions are suspended or eviction protection is off. */
-export function Held({ protection }: { protection: Protection }) {
-  if (protection.enabled && heldScopes(protection).length === 0) {
+export function ProtectionBanner({ protection }: { protection: Protection }) {
+  if (protection.enabled && protectedScopes(protection).length === 0) {
     return null;
   }
   return (
     <div class="banner warn" role="status">
-      {protection.enabled ? <HeldEvictions protection={protection} /> : <ProtectionOff />}
+      {protection.enabled ? <SuspendedEvictions protection={protection} /> : <ProtectionOff />}
     </div>
   );
 }
 
 export function ProtectionOff() {
-  const [asked, setAsked] = useState(false);
+  const [openDialog, setOpenDialog] = useState(false);
   return (
     <>
       <p>
         <strong>Eviction protection is off.</strong> Instances are evicted when their leases expire, even if many expire
         at once.
       </p>
-      {live.mayChange ? (
+      {live.canWrite ? (
         <div class="buttons">
-          <button type="button" onClick={() => setAsked(true)}>
+          <button type="button" onClick={() => setOpenDialog(true)}>
             Turn on…
           </button>
         </div>
       ) : (
         <p class="faint">An operator can turn it on.</p>
       )}
-      {asked && (
+      {openDialog && (
         <Dialog
           title="Turn on eviction protection"
           action="Turn on"
-          close={() => setAsked(false)}
+          close={() => setOpenDialog(false)}
           run={async () => {
             await api.protect(true);
           }}
@@ -108,9 +108,9 @@ export function ProtectionOff() {
 }
 
 /** Summarizes all suspended evictions in one line. The services and the reason are collapsed. */
-export function HeldEvictions({ protection }: { protection: Protection }) {
-  const [asked, setAsked] = useState(false);
-  const held = heldScopes(protection);
+export function SuspendedEvictions({ protection }: { protection: Protection }) {
+  const [openDialog, setOpenDialog] = useState(false);
+  const held = protectedScopes(protection);
   const services = held.filter((scope) => scope !== protection.global);
   const ofServices = services.reduce((sum, scope) => sum + scope.missing, 0);
   const missing = protection.global.tripped ? Math.max(protection.global.missing, ofServices) : ofServices;
@@ -121,14 +121,14 @@ export function HeldEvictions({ protection }: { protection: Protection }) {
   return (
     <>
       <p>
-        <strong>{counted(missing, "instance")} stopped sending heartbeats at once</strong>
+        <strong>{pluralize(missing, "instance")} stopped sending heartbeats at once</strong>
         {only !== undefined ? (
           <>
             , all in <Text value={only.name} />
             {only.namespace !== "default" && <> in {only.namespace}</>}
           </>
         ) : (
-          all && services.length > 1 && `, in ${counted(services.length, "service")}`
+          all && services.length > 1 && `, in ${pluralize(services.length, "service")}`
         )}
         . Evictions have been suspended since {timeOfDay(sinceMs)}, because the cause may be a network failure.
       </p>
@@ -172,28 +172,28 @@ export function HeldEvictions({ protection }: { protection: Protection }) {
           </div>
         )}
       </details>
-      {live.mayChange && (
+      {live.canWrite && (
         <div class="buttons">
-          <button type="button" class="danger" onClick={() => setAsked(true)}>
+          <button type="button" class="danger" onClick={() => setOpenDialog(true)}>
             Evict instances…
           </button>
         </div>
       )}
-      {asked && (
+      {openDialog && (
         <Dialog
           title="Evict missing instances"
           action="Evict"
           danger
-          close={() => setAsked(false)}
+          close={() => setOpenDialog(false)}
           run={async () => {
             for (const namespace of protection.global.tripped ? live.namespaces : new Set(services.map((scope) => scope.namespace))) {
-              await api.letGo(namespace);
+              await api.releaseProtected(namespace);
             }
           }}
         >
           <p>
-            {counted(missing, "instance")} without heartbeats will be evicted
-            {services.length > 0 && <> from {services.length === 1 ? <Text value={services[0]!.name} /> : counted(services.length, "service")}</>}.
+            {pluralize(missing, "instance")} without heartbeats will be evicted
+            {services.length > 0 && <> from {services.length === 1 ? <Text value={services[0]!.name} /> : pluralize(services.length, "service")}</>}.
             Clients stop calling them. An instance that is still running registers again with its next heartbeat.
           </p>
         </Dialog>
@@ -204,5 +204,5 @@ export function HeldEvictions({ protection }: { protection: Protection }) {
 
 /** Links to a service in the given namespace, regardless of the selected one. */
 export function serviceLink(namespace: string, service: string): string {
-  return linkAs({ namespace: namespace === live.home ? "" : namespace }, "registry", service);
+  return linkWithParams({ namespace: namespace === live.home ? "" : namespace }, "registry", service);
 }

@@ -1,30 +1,30 @@
 import { useRef, useState } from "preact/hooks";
-import { link, linkBack } from "./address";
+import { link, linkBack } from "./hash-router";
 import { Dialog } from "./dialog";
 import { Choice, Field, textOf } from "./forms";
-import { count, counted } from "./format";
-import { useFollowed } from "./followed";
+import { count, pluralize } from "./format";
+import { usePolled } from "./polling";
 import { live, useLive } from "./live";
-import { Heading, Pager, partOf, usePart, useTop } from "./pages";
+import { SortableHeading, Pager, pageOf, useListControls, useScrollToTop } from "./paging";
 import { Plot } from "./plot";
 import { perSecond } from "./queues";
-import { Search, walkRows } from "./search";
-import { useSeen } from "./seen";
-import { plain, Text } from "./text";
-import { Told } from "./told";
-import { type Group as Listed, type OneGroup, type Reset, topicApi } from "./topic-api";
+import { Search, onRowKeyDown } from "./search";
+import { useRateSamples } from "./rate-samples";
+import { plainText, Text } from "./text";
+import { StatusMessage } from "./status-message";
+import { type Group as GroupSummary, type GroupDetails, type Reset, topicApi } from "./topic-api";
 
-const EVERY_MS = 2_000;
+const POLL_INTERVAL_MS = 2_000;
 
 const ORDERS = {
-  name: (each: Listed) => each.name,
-  state: (each: Listed) => each.state,
-  protocol: (each: Listed) => each.protocol,
+  name: (each: GroupSummary) => each.name,
+  state: (each: GroupSummary) => each.state,
+  protocol: (each: GroupSummary) => each.protocol,
 };
 
 export function Groups() {
-  const list = usePart("name");
-  const { value: groups, problem } = useFollowed("groups", topicApi.groups, 0, EVERY_MS);
+  const list = useListControls("name");
+  const { value: groups, problem } = usePolled("groups", topicApi.groups, 0, POLL_INTERVAL_MS);
   if (problem !== "") {
     return <p class="panel notice">{problem}</p>;
   }
@@ -34,11 +34,11 @@ export function Groups() {
   if (groups.length === 0) {
     return <p class="panel notice">No consumer groups. A group appears when a consumer with a group.id reads a topic.</p>;
   }
-  const page = partOf(groups, list.part, (each) => [each.name], ORDERS);
+  const page = pageOf(groups, list.part, (each) => [each.name], ORDERS);
   return (
     <>
       <div class="title">
-        <p>{counted(groups.length, "consumer group")}</p>
+        <p>{pluralize(groups.length, "consumer group")}</p>
         <Search label="Find a group" value={list.part.name} onInput={list.find} />
       </div>
       {page.found === 0 ? (
@@ -46,12 +46,12 @@ export function Groups() {
       ) : (
         <div class="list">
           <div class="panel scroll">
-            <table class="stacks" onKeyDown={walkRows}>
+            <table class="stacks" onKeyDown={onRowKeyDown}>
               <thead>
                 <tr>
-                  <Heading list={list} by="name">Group</Heading>
-                  <Heading list={list} by="state">State</Heading>
-                  <Heading list={list} by="protocol">Protocol</Heading>
+                  <SortableHeading list={list} by="name">Group</SortableHeading>
+                  <SortableHeading list={list} by="state">State</SortableHeading>
+                  <SortableHeading list={list} by="protocol">Protocol</SortableHeading>
                 </tr>
               </thead>
               <tbody>
@@ -69,7 +69,7 @@ export function Groups() {
               </tbody>
             </table>
           </div>
-          <Pager page={page} turn={list.turn} />
+          <Pager page={page} goToPage={list.goToPage} />
         </div>
       )}
     </>
@@ -78,15 +78,15 @@ export function Groups() {
 
 /** Shows a consumer group's offsets, lag and members. */
 export function Group({ name }: { name: string }) {
-  useTop();
+  useScrollToTop();
   useLive();
-  const { value: group, gone, problem } = useFollowed("group " + name, () => topicApi.group(name), 0, EVERY_MS);
-  const [asked, setAsked] = useState(false);
-  const [told, setTold] = useState("");
-  const total = (of: (position: OneGroup["positions"][number]) => number) =>
+  const { value: group, notFound, problem } = usePolled("group " + name, () => topicApi.group(name), 0, POLL_INTERVAL_MS);
+  const [openDialog, setOpenDialog] = useState(false);
+  const [statusText, setStatusText] = useState("");
+  const total = (of: (position: GroupDetails["positions"][number]) => number) =>
     group === null ? null : group.positions.reduce((sum, each) => sum + of(each), 0);
-  const waiting = useSeen(total((each) => each.lag), group);
-  const read = useSeen(total((each) => each.offset), group);
+  const lagSamples = useRateSamples(total((each) => each.lag), group);
+  const offsetSamples = useRateSamples(total((each) => each.offset), group);
   return (
     <div class="listing">
       <a class="up" href={linkBack("topics", "groups")}>
@@ -96,14 +96,14 @@ export function Group({ name }: { name: string }) {
         <h1>
           <Text value={name} />
         </h1>
-        {group !== null && !gone && group.positions.length > 0 && live.mayChange && (
-          <button type="button" onClick={() => setAsked(true)}>
+        {group !== null && !notFound && group.positions.length > 0 && live.canWrite && (
+          <button type="button" onClick={() => setOpenDialog(true)}>
             Reset offsets…
           </button>
         )}
       </div>
-      <Told text={told} />
-      {gone ? (
+      <StatusMessage text={statusText} />
+      {notFound ? (
         <p class="panel notice">This group does not exist.</p>
       ) : problem !== "" ? (
         <p class="panel notice">{problem}</p>
@@ -111,12 +111,12 @@ export function Group({ name }: { name: string }) {
         group !== null && (
           <>
             <div class="plots">
-              <Plot title="Lag" hint="Records that the group has not read yet" history={waiting} value={(s) => s.figure} format={count} atLeast={10} />
-              <Plot title="Consumed" hint="Rate at which the committed offsets advance" history={read} value={(s) => s.perS} format={perSecond} atLeast={1} />
+              <Plot title="Lag" hint="Records that the group has not read yet" history={lagSamples} value={(s) => s.figure} format={count} minScale={10} />
+              <Plot title="Consumed" hint="Rate at which the committed offsets advance" history={offsetSamples} value={(s) => s.perS} format={perSecond} minScale={1} />
             </div>
-            <Positions group={group} />
+            <Offsets group={group} />
             <Members group={group} />
-            {asked && <Elsewhere group={group} tell={setTold} close={() => setAsked(false)} />}
+            {openDialog && <ResetOffsetsDialog group={group} onResult={setStatusText} close={() => setOpenDialog(false)} />}
           </>
         )
       )}
@@ -124,7 +124,7 @@ export function Group({ name }: { name: string }) {
   );
 }
 
-function Positions({ group }: { group: OneGroup }) {
+function Offsets({ group }: { group: GroupDetails }) {
   if (group.positions.length === 0) {
     return <p class="panel notice">The group has no committed offsets.</p>;
   }
@@ -160,7 +160,7 @@ function Positions({ group }: { group: OneGroup }) {
   );
 }
 
-function Members({ group }: { group: OneGroup }) {
+function Members({ group }: { group: GroupDetails }) {
   return (
     <>
       <h2>Members</h2>
@@ -198,14 +198,14 @@ function Members({ group }: { group: OneGroup }) {
   );
 }
 
-interface ElsewhereProps {
-  group: OneGroup;
-  tell: (what: string) => void;
+interface ResetOffsetsProps {
+  group: GroupDetails;
+  onResult: (what: string) => void;
   close: () => void;
 }
 
 /** Resets a group's offsets after a preview of the changes. */
-function Elsewhere({ group, tell, close }: ElsewhereProps) {
+function ResetOffsetsDialog({ group, onResult, close }: ResetOffsetsProps) {
   const [plan, setPlan] = useState<{ topic: string; to: string; reset: Reset } | null>(null);
   const planned = useRef(false);
   const topics = [...new Set(group.positions.map((each) => each.topic))];
@@ -213,13 +213,13 @@ function Elsewhere({ group, tell, close }: ElsewhereProps) {
     return (
       <Dialog
         key="move"
-        title={"Reset offsets of " + plain(group.name)}
+        title={"Reset offsets of " + plainText(group.name)}
         action="Reset"
         danger
         close={close}
         run={async () => {
           await topicApi.resetGroup(group.name, plan.topic, plan.to, false);
-          tell(`The offsets of ${plain(group.name)} in ${plain(plan.topic)} were reset.`);
+          onResult(`The offsets of ${plainText(group.name)} in ${plainText(plan.topic)} were reset.`);
         }}
       >
         <p>
@@ -238,7 +238,7 @@ function Elsewhere({ group, tell, close }: ElsewhereProps) {
   return (
     <Dialog
       key="plan"
-      title={"Reset offsets of " + plain(group.name)}
+      title={"Reset offsets of " + plainText(group.name)}
       action="Preview"
       close={() => {
         if (!planned.current) {
@@ -253,12 +253,12 @@ function Elsewhere({ group, tell, close }: ElsewhereProps) {
         setPlan({ topic, to, reset });
       }}
     >
-      <Choice label="Topic" name="topic" value={topics[0]} choices={Object.fromEntries(topics.map((each) => [each, plain(each)]))} />
+      <Choice label="Topic" name="topic" value={topics[0]} choices={Object.fromEntries(topics.map((each) => [each, plainText(each)]))} />
       <Field
         label="Reset to"
         name="to"
         value="earliest"
-        offers={["earliest", "latest"]}
+        suggestions={["earliest", "latest"]}
         required
         note="earliest, latest, an offset, or a time such as 2026-12-24T18:00:00Z. Stop the group's members first."
       />

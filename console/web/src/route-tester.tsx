@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { api, Refusal, type Explained } from "./api";
+import { api, ApiError, type RouteExplanation } from "./api";
 import { textOf } from "./forms";
 import { count } from "./format";
 import { Text } from "./text";
@@ -12,7 +12,7 @@ function headersOf(text: string): Record<string, string> {
   for (const line of text.split("\n").filter((each) => each.trim() !== "")) {
     const colon = line.indexOf(":");
     if (colon <= 0) {
-      throw new Refusal(400, `Invalid header '${line}': expected Name: value, one per line.`);
+      throw new ApiError(400, `Invalid header '${line}': expected Name: value, one per line.`);
     }
     headers[line.slice(0, colon).trim()] = line.slice(colon + 1).trim();
   }
@@ -23,15 +23,15 @@ function headersOf(text: string): Record<string, string> {
  * Explains a test request without sending it: which route matches, why the others do not, and what
  * each filter changes.
  */
-export function Trial() {
-  const [explained, setExplained] = useState<Explained | null>(null);
+export function RouteTester() {
+  const [explanation, setExplanation] = useState<RouteExplanation | null>(null);
   const [problem, setProblem] = useState("");
-  const ask = async (event: SubmitEvent) => {
+  const submit = async (event: SubmitEvent) => {
     event.preventDefault();
     const fields = new FormData(event.currentTarget as HTMLFormElement);
     const path = textOf(fields, "url");
     try {
-      setExplained(
+      setExplanation(
         await api.explain({
           method: textOf(fields, "method"),
           url: path.includes("://") ? path : "http://localhost" + (path.startsWith("/") ? "" : "/") + path,
@@ -41,8 +41,8 @@ export function Trial() {
       );
       setProblem("");
     } catch (failure) {
-      setExplained(null);
-      setProblem(failure instanceof Refusal ? failure.message : "The node is not responding.");
+      setExplanation(null);
+      setProblem(failure instanceof ApiError ? failure.message : "The node is not responding.");
     }
   };
   return (
@@ -50,7 +50,7 @@ export function Trial() {
       <h2>
         Test a request <small>no request is sent</small>
       </h2>
-      <form class="panel plain-form" onSubmit={ask}>
+      <form class="panel plain-form" onSubmit={submit}>
         <label>
           <span>Method</span>
           <select name="method">
@@ -75,14 +75,14 @@ export function Trial() {
       </form>
       <div aria-live="polite">
         {problem !== "" && <p class="panel notice">{problem}</p>}
-        {explained !== null && <Outcome explained={explained} />}
+        {explanation !== null && <Outcome explanation={explanation} />}
       </div>
     </section>
   );
 }
 
-function Outcome({ explained }: { explained: Explained }) {
-  const { route, answer, target, predicates, variables, filters, passedOver, longestMs, longest } = explained;
+function Outcome({ explanation }: { explanation: RouteExplanation }) {
+  const { route, answer, target, predicates, variables, filters, passedOver, longestMs, longest } = explanation;
   return (
     <div class="panel outcome">
       <p>

@@ -1,7 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
-import { link } from "./address";
+import { link } from "./hash-router";
 import type { Binding } from "./api";
-import { plain, Text } from "./text";
+import { plainText, Text } from "./text";
 
 const WIDTH = 190;
 const GAP = 210;
@@ -12,12 +12,12 @@ const MARGIN = 8;
 const LINE = 15;
 const FONT = "12px";
 /** The maximum number of routing keys shown at an arrow. The tooltip shows more. */
-const MOST_KEYS = 3;
+const MAX_KEYS = 3;
 /** The gap between a routing key and the tip of its arrow. */
 const KEY_END = 12;
 const KEY_WIDTH = GAP - 40;
 /** Limits the depth of exchange-to-exchange bindings, which may form a cycle. */
-const MOST_COLUMNS = 5;
+const MAX_COLUMNS = 5;
 
 interface Node {
   id: string;
@@ -44,10 +44,10 @@ interface Edge {
 }
 
 /** A binding or an alternate exchange link in the diagram. */
-export type Way = Pick<Binding, "source" | "destination" | "toExchange" | "routingKey"> & { alternate?: boolean };
+export type Link = Pick<Binding, "source" | "destination" | "toExchange" | "routingKey"> & { alternate?: boolean };
 
 /** Merges the links between the same two nodes into one edge with all their routing keys. */
-function edgesOf(ways: Way[]): { nodes: Node[]; edges: Edge[] } {
+function edgesOf(links: Link[]): { nodes: Node[]; edges: Edge[] } {
   const nodes = new Map<string, Node>();
   const edges = new Map<string, Edge>();
   const node = (name: string, isQueue: boolean) => {
@@ -56,12 +56,12 @@ function edgesOf(ways: Way[]): { nodes: Node[]; edges: Edge[] } {
     nodes.set(id, known);
     return known;
   };
-  for (const way of ways) {
-    const from = node(way.source, false);
-    const to = node(way.destination, !way.toExchange);
-    const id = JSON.stringify([from.id, to.id, way.alternate ?? false]);
-    const edge = edges.get(id) ?? { from, to, keys: [], lines: [], alternate: way.alternate ?? false, y1: 0, y2: 0 };
-    edge.keys.push(way.routingKey);
+  for (const binding of links) {
+    const from = node(binding.source, false);
+    const to = node(binding.destination, !binding.toExchange);
+    const id = JSON.stringify([from.id, to.id, binding.alternate ?? false]);
+    const edge = edges.get(id) ?? { from, to, keys: [], lines: [], alternate: binding.alternate ?? false, y1: 0, y2: 0 };
+    edge.keys.push(binding.routingKey);
     edges.set(id, edge);
   }
   for (const edge of edges.values()) {
@@ -70,19 +70,19 @@ function edgesOf(ways: Way[]): { nodes: Node[]; edges: Edge[] } {
   return { nodes: [...nodes.values()], edges: [...edges.values()] };
 }
 
-const pen = document.createElement("canvas").getContext("2d");
+const canvasContext = document.createElement("canvas").getContext("2d");
 
 /** Wraps a name to `width` pixels, preferably after a dot, dash or similar separator. */
 function wrapped(name: string, width: number): string[] {
-  if (pen === null) {
-    return [plain(name)];
+  if (canvasContext === null) {
+    return [plainText(name)];
   }
-  pen.font = `${FONT} ${getComputedStyle(document.documentElement).fontFamily}`;
+  canvasContext.font = `${FONT} ${getComputedStyle(document.documentElement).fontFamily}`;
   const lines: string[] = [];
   let line = "";
   // Strip the bidi isolation marks. Each line gets its own below.
-  for (const character of plain(name).slice(1, -1)) {
-    if (line !== "" && pen.measureText(line + character).width > width) {
+  for (const character of plainText(name).slice(1, -1)) {
+    if (line !== "" && canvasContext.measureText(line + character).width > width) {
       const end = Math.max(...[".", "-", "_", "/", ":", " "].map((sign) => line.lastIndexOf(sign))) + 1;
       const at = end > line.length / 2 ? end : line.length;
       lines.push(line.slice(0, at));
@@ -94,15 +94,15 @@ function wrapped(name: string, width: number): string[] {
 }
 
 /** The height that an edge needs at its target. */
-function roomOf(edge: Edge): number {
+function edgeHeight(edge: Edge): number {
   return SLOT + Math.max(0, edge.lines.length - 1) * LINE;
 }
 
 /** Lays out columns from left to right: each exchange after its sources, and queues last. */
 function arrange(nodes: Node[], edges: Edge[]): { width: number; height: number } {
-  for (let round = 1; round < MOST_COLUMNS; round++) {
+  for (let round = 1; round < MAX_COLUMNS; round++) {
     for (const { from, to } of edges) {
-      if (!to.isQueue && from !== to && to.column < from.column + 1 && from.column + 1 < MOST_COLUMNS) {
+      if (!to.isQueue && from !== to && to.column < from.column + 1 && from.column + 1 < MAX_COLUMNS) {
         to.column = from.column + 1;
       }
     }
@@ -120,7 +120,7 @@ function arrange(nodes: Node[], edges: Edge[]): { width: number; height: number 
     let y = MARGIN;
     for (const node of here) {
       const out = edges.filter((edge) => edge.from === node).length * SLOT;
-      const into = edges.filter((edge) => edge.to === node).reduce((sum, edge) => sum + roomOf(edge), 0);
+      const into = edges.filter((edge) => edge.to === node).reduce((sum, edge) => sum + edgeHeight(edge), 0);
       node.x = MARGIN + column * (WIDTH + GAP);
       node.y = y;
       node.height = Math.max(SLOT, out, into, node.lines.length * LINE) + 8;
@@ -132,9 +132,9 @@ function arrange(nodes: Node[], edges: Edge[]): { width: number; height: number 
     const out = edges.filter((edge) => edge.from === node).sort((a, b) => a.to.column - b.to.column || a.to.y - b.to.y);
     out.forEach((edge, at) => (edge.y1 = slot(node, at, out.length)));
     const into = edges.filter((edge) => edge.to === node).sort((a, b) => a.from.y - b.from.y);
-    let y = node.y + node.height / 2 - into.reduce((sum, edge) => sum + roomOf(edge), 0) / 2;
+    let y = node.y + node.height / 2 - into.reduce((sum, edge) => sum + edgeHeight(edge), 0) / 2;
     for (const edge of into) {
-      y += roomOf(edge);
+      y += edgeHeight(edge);
       edge.y2 = y - SLOT / 2;
     }
   }
@@ -150,13 +150,13 @@ function keysOf(edge: Edge): string[] {
     return ["unroutable messages"];
   }
   const keys = [...new Set(edge.keys)].filter((key) => key !== "");
-  const shown = keys.slice(0, MOST_KEYS).flatMap((key) => wrapped(key, KEY_WIDTH));
-  return keys.length > MOST_KEYS ? [...shown, `and ${keys.length - MOST_KEYS} more`] : shown;
+  const shown = keys.slice(0, MAX_KEYS).flatMap((key) => wrapped(key, KEY_WIDTH));
+  return keys.length > MAX_KEYS ? [...shown, `and ${keys.length - MAX_KEYS} more`] : shown;
 }
 
 interface Props {
   vhost: string;
-  ways: Way[];
+  links: Link[];
   /** The exchange to highlight. */
   focus?: string;
 }
@@ -164,22 +164,22 @@ interface Props {
 const narrow = matchMedia("(max-width: 700px)");
 
 /** Shows exchanges and their bindings as a diagram, or as a nested list on narrow screens. */
-export function Picture(props: Props) {
+export function Topology(props: Props) {
   const [isNarrow, setNarrow] = useState(narrow.matches);
   useEffect(() => {
-    const follow = () => setNarrow(narrow.matches);
-    narrow.addEventListener("change", follow);
-    return () => narrow.removeEventListener("change", follow);
+    const onChange = () => setNarrow(narrow.matches);
+    narrow.addEventListener("change", onChange);
+    return () => narrow.removeEventListener("change", onChange);
   }, []);
-  return isNarrow ? <Outline {...props} /> : <Drawing {...props} />;
+  return isNarrow ? <Outline {...props} /> : <Diagram {...props} />;
 }
 
-function Outline({ vhost, ways, focus }: Props) {
+function Outline({ vhost, links, focus }: Props) {
   if (focus !== undefined) {
     // The tables below show the same information.
     return null;
   }
-  const sources = [...new Set(ways.map((way) => way.source))].sort();
+  const sources = [...new Set(links.map((binding) => binding.source))].sort();
   return (
     <ul class="panel outline" aria-label="Exchanges and their bindings">
       {sources.map((source) => (
@@ -188,7 +188,7 @@ function Outline({ vhost, ways, focus }: Props) {
             <Text value={source} />
           </a>
           <ul>
-            {edgesOf(ways.filter((way) => way.source === source)).edges.map((edge) => (
+            {edgesOf(links.filter((binding) => binding.source === source)).edges.map((edge) => (
               <li key={edge.to.id + edge.alternate}>
                 <a class={edge.to.isQueue ? "queue" : "exchange"} href={link(edge.to.isQueue ? "queues" : "exchanges", vhost, edge.to.name)}>
                   <Text value={edge.to.name} />
@@ -213,8 +213,8 @@ function Outline({ vhost, ways, focus }: Props) {
   );
 }
 
-function Drawing({ vhost, ways, focus }: Props) {
-  const { nodes, edges } = edgesOf(ways);
+function Diagram({ vhost, links, focus }: Props) {
+  const { nodes, edges } = edgesOf(links);
   const { width, height } = arrange(nodes, edges);
   return (
     <div class="panel scroll picture" tabIndex={0}>
@@ -228,7 +228,7 @@ function Drawing({ vhost, ways, focus }: Props) {
         {nodes.map((node) => (
           <a key={node.id} href={link(node.isQueue ? "queues" : "exchanges", vhost, node.name)}>
             <g class={(node.isQueue ? "node queue" : "node exchange") + (!node.isQueue && node.name === focus ? " focus" : "")}>
-              <title>{`${node.isQueue ? "Queue" : "Exchange"} ${plain(node.name)}`}</title>
+              <title>{`${node.isQueue ? "Queue" : "Exchange"} ${plainText(node.name)}`}</title>
               <rect x={node.x} y={node.y} width={WIDTH} height={node.height} rx={node.isQueue ? 3 : node.height < 40 ? 14 : 10} />
               <svg x={node.x + 4} y={node.y} width={WIDTH - 8} height={node.height}>
                 <Lines lines={node.lines} x={WIDTH / 2 - 4} y={node.height / 2 - ((node.lines.length - 1) * LINE) / 2 + 4} anchor="middle" />
@@ -258,10 +258,10 @@ function Keys({ edge }: { edge: Edge }) {
   if (edge.lines.length === 0) {
     return null;
   }
-  const height = roomOf(edge);
+  const height = edgeHeight(edge);
   return (
     <svg class="keys" x={edge.to.x - KEY_END - KEY_WIDTH} y={edge.y2 - height + 2} width={KEY_WIDTH} height={height}>
-      <title>{edge.keys.slice(0, 20).map((key) => plain(key)).join("\n")}</title>
+      <title>{edge.keys.slice(0, 20).map((key) => plainText(key)).join("\n")}</title>
       <Lines lines={edge.lines} x={KEY_WIDTH} y={SLOT - 6} anchor="end" />
     </svg>
   );
