@@ -107,7 +107,13 @@ class ConsoleMessagingTest {
 
     @AfterEach
     void disconnect() {
-        client.abort();
+        // Leave the connection's page first. Its next poll would log a 404, maybe in the next test.
+        try {
+            open("overview");
+            browser.awaitText("h1", "Overview");
+        } finally {
+            client.abort();
+        }
         assertThat(browser.errors()).isEmpty();
     }
 
