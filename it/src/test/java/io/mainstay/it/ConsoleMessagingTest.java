@@ -211,10 +211,15 @@ class ConsoleMessagingTest {
         publish("depth", 7);
         browser.awaitText(".list tbody tr", "depth\tclassic\t7\t");
         browser.click("Ready");
+        // Queues of other tests may be fuller, so compare only these two.
         Conditions.await(
-                "the fullest queue first",
+                "the fuller queue first",
                 TIMEOUT,
-                () -> browser.texts(QUEUES).getFirst().startsWith("depth"));
+                () ->
+                        browser.texts(QUEUES).stream()
+                                .filter(name -> name.endsWith("depth"))
+                                .toList()
+                                .equals(List.of("depth", "another-depth")));
 
         browser.click("depth");
         browser.awaitText(".tiles > div", "Ready\n7");
@@ -332,7 +337,8 @@ class ConsoleMessagingTest {
         channel.waitForConfirms();
         assertThat(channel.messageCount("made")).isEqualTo(1);
         browser.click("Remove\u2026");
-        browser.awaitText("dialog", "will no longer route to the queue made with routing key order.#");
+        browser.awaitText(
+                "dialog", "will no longer route to the queue made with routing key order.#");
         browser.click("Remove");
         browser.awaitText(".notice", "No bindings.");
 

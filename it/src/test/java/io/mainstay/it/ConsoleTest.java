@@ -325,7 +325,8 @@ class ConsoleTest {
 
     private void releaseProtectedInstances() throws Exception {
         // The first instances may expire before enough are missing to count as a mass loss.
-        browser.awaitText(".health", " instances stopped sending heartbeats at once, in 2 services.");
+        browser.awaitText(
+                ".health", " instances stopped sending heartbeats at once, in 2 services.");
         assertThat(browser.texts(".health .banner")).hasSize(1);
         assertThat(browser.texts(".health .banner > p")).hasSize(2);
         browser.script("document.querySelector('.health summary').click()");
