@@ -1,5 +1,6 @@
 package io.mainstay.head.http;
 
+import java.util.List;
 import io.mainstay.head.web.HttpRoute;
 import io.vertx.core.http.HttpMethod;
 
@@ -14,18 +15,29 @@ record AdminRoute(HttpMethod method, String path, AdminPermission permission, Ro
         void run(AdminRequest request) throws BadRequestException;
     }
 
-    /// Returns whether the route concerns users, messaging or transactions. Once any user exists,
-    /// these require authentication even on an open port.
+    /// The resources that an open port serves anonymously although users exist, as path prefixes.
+    /// All other routes then require a user, so a new route is protected by default.
+    private static final List<String> ANONYMOUS_RESOURCES =
+            List.of("/metrics", "/api/v1/overview", "/api/v1/history", "/api/v1/openapi.yaml", "/api/v1/session", "/api/v1/access", "/api/v1/cluster", "/api/v1/registry", "/api/v1/gateway");
+
+    /// Returns whether the route requires authentication even on an open port once any user exists.
     boolean requiresUserIfAny() {
-        return permission == AdminPermission.ADMINISTER
-                || path.startsWith("/api/v1/messaging/")
-                || path.startsWith("/api/v1/transactions")
-                || path.startsWith("/api/v1/users/");
+        return switch (permission) {
+            case OPEN -> false;
+            case ADMINISTER -> true;
+            case READ, READ_NAMESPACE, CHANGE, CHANGE_NAMESPACE, LOCK ->
+                    !isCoordinationRoute() && ANONYMOUS_RESOURCES.stream().noneMatch(this::isUnder);
+        };
     }
 
-    /// Returns whether the route concerns znodes, locks or counters.
+    /// Returns whether the route exposes what the ZooKeeper port does: znodes, locks, sessions or
+    /// watches. It requires a user if that port does.
     boolean isCoordinationRoute() {
-        return path.startsWith("/api/v1/coordination/");
+        return isUnder("/api/v1/coordination") || isUnder("/commands");
+    }
+
+    private boolean isUnder(String resource) {
+        return path.equals(resource) || path.startsWith(resource + "/");
     }
 
     /// Load balancers may probe with HEAD.
