@@ -43,12 +43,11 @@ final class BackupCalls {
                                     request.principal(),
                                     "backup of the node",
                                     failure == null ? "done" : failure);
-                            if (failure != null && !stream.hasStarted()) {
+                            if (failure == null) {
+stream.end();
+} else if (!stream.hasStarted()) {
                                 request.respondError(
-                                        503, "backup", String.valueOf(failure.getMessage()), "");
-                            } else {
-                                stream.end();
-                            }
+                                        503, "backup", String.valueOf(failure.getMessage()), ""); } else { stream.fail(); }
                         }));
     }
 }

@@ -101,4 +101,16 @@ final class BlockingResponseStream extends OutputStream {
             response.end(chunk);
         }
     }
+
+    /// Sends the remaining bytes, which may describe the failure, and then resets the response. The
+    /// status 200 is already sent, so only an incomplete response makes an HTTP client fail. Call
+    /// after the writer thread has finished.
+    void fail() {
+        if (aborted) {
+            response.reset();
+        } else {
+            writeHeaders();
+            response.write(chunk).onComplete(written -> response.reset());
+        }
+    }
 }

@@ -1,5 +1,6 @@
 package io.mainstay.head.http;
 
+import io.mainstay.head.base.NodeBackup;
 import io.mainstay.access.service.AccessService;
 import io.mainstay.access.state.AccessMachine;
 import io.mainstay.head.base.AccessAuthenticator;
@@ -62,6 +63,8 @@ final class AdminFixture implements AutoCloseable {
 
     /// The reason why publishers are blocked.
     volatile String alarm = "";
+
+    volatile NodeBackup backup = (to, ended) -> ended.accept(null);
 
     private final Vertx vertx = HttpEventLoops.start(1);
     private final HttpClient client = HttpClient.newHttpClient();
@@ -169,7 +172,7 @@ final class AdminFixture implements AutoCloseable {
                                                 Map.of("ready", 1, "beatsPerSecond", 2)),
                                 publicUrl,
                                 null,
-                                (to, ended) -> ended.accept(null),
+                                (to, ended) -> backup.write(to, ended),
                                 null,
                                 null,
                                 null,
