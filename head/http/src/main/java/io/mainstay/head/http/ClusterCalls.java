@@ -1,5 +1,8 @@
 package io.mainstay.head.http;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.NoSuchElementException;
 import io.mainstay.head.base.ClusterAdmin;
 import io.vertx.core.http.HttpMethod;
 
@@ -81,13 +84,7 @@ final class ClusterCalls {
                         request ->
                                 withCluster(
                                         request,
-                                        status -> {
-                                            AdminAuditLog.log(
-                                                    request.principal(),
-                                                    "rotation of the cluster CA",
-                                                    "requested");
-                                            respond(request, status.rotateCa());
-                                        })),
+                                        status -> respondAudited(request, "rotation of the cluster CA", status::rotateCa))),
                 new AdminRoute(
                         HttpMethod.PUT,
                         NODE + "/drained",
@@ -146,34 +143,18 @@ final class ClusterCalls {
     private void drain(AdminRequest request, boolean drained) {
         withCluster(
                 request,
-                status -> {
-                    AdminAuditLog.log(
-                            request.principal(),
-                            (drained ? "drain of node " : "cancellation of the drain of node ")
-                                    + request.pathParam(0),
-                            "requested");
-                    try {
-                        respond(request, status.drain(request.pathParam(0), drained));
-                    } catch (java.util.NoSuchElementException unknown) {
-                        respondFailure(request, unknown);
-                    }
-                });
+                status -> respondAudited(request, (drained ? "drain of node " : "cancellation of the drain of node ")
+                                    + request.pathParam(0), () -> status.drain(request.pathParam(0), drained)));
     }
 
     private void replace(AdminRequest request, boolean cancel) throws BadRequestException {
         boolean loseData = request.query("lose-data", "false").equals("true");
         withCluster(
                 request,
-                status -> {
-                    AdminAuditLog.log(
-                            request.principal(),
-                            (cancel
+                status -> respondAudited(request, (cancel
                                             ? "cancellation of the replacement of node "
                                             : "replacement of node ")
-                                    + request.pathParam(0),
-                            "requested");
-                    respond(request, status.replace(request.pathParam(0), cancel, loseData));
-                });
+                                    + request.pathParam(0), () -> status.replace(request.pathParam(0), cancel, loseData)));
     }
 
     private void rebalance(AdminRequest request) {
@@ -188,16 +169,9 @@ final class ClusterCalls {
                     withCluster(
                             request,
                             status -> {
-                                if (!dryRun) {
-                                    AdminAuditLog.log(
-                                            request.principal(),
-                                            "rebalance of raft group leaders",
-                                            "requested");
-                                }
-                                respond(
-                                        request,
-                                        status.rebalance(
-                                                Duration.ofSeconds(seconds), byTurns, dryRun));
+                                if (dryRun) { respond(request, status.rebalance(
+                                                Duration.ofSeconds(seconds), byTurns, true)); } else { respondAudited(request, "rebalance of raft group leaders", () -> status.rebalance(
+                                                Duration.ofSeconds(seconds), byTurns, false)); }
                             });
                 });
     }
@@ -217,29 +191,17 @@ final class ClusterCalls {
                     body.rejectUnknownFields();
                     withCluster(
                             request,
-                            status -> {
-                                AdminAuditLog.log(
-                                        request.principal(),
-                                        "move of data replicas from node "
+                            status -> respondAudited(request, "move of data replicas from node "
                                                 + from
                                                 + " to node "
-                                                + to,
-                                        "requested");
-                                respond(request, status.moveReplicas(from, to));
-                            });
+                                                + to, () -> status.moveReplicas(from, to)));
                 });
     }
 
     private void keepReplicas(AdminRequest request) {
         withCluster(
                 request,
-                status -> {
-                    AdminAuditLog.log(
-                            request.principal(),
-                            "keeping data replicas on node " + request.pathParam(0),
-                            "requested");
-                    respond(request, status.cancelReplicaMove(request.pathParam(0)));
-                });
+                status -> respondAudited(request, "keeping data replicas on node " + request.pathParam(0), () -> status.cancelReplicaMove(request.pathParam(0))));
     }
 
     private void finalizeUpgrade(AdminRequest request) {
@@ -251,13 +213,7 @@ final class ClusterCalls {
                     withCluster(
                             request,
                             status -> {
-                                if (!dryRun) {
-                                    AdminAuditLog.log(
-                                            request.principal(),
-                                            "finalization of the upgrade",
-                                            "requested");
-                                }
-                                respond(request, status.finalizeUpgrade(dryRun));
+                                if (dryRun) { respond(request, status.finalizeUpgrade(true)); } else { respondAudited(request, "finalization of the upgrade", () -> status.finalizeUpgrade(false)); }
                             });
                 });
     }
@@ -266,13 +222,7 @@ final class ClusterCalls {
         boolean loseData = request.query("lose-data", "false").equals("true");
         withCluster(
                 request,
-                status -> {
-                    AdminAuditLog.log(
-                            request.principal(),
-                            "removal of node " + request.pathParam(0),
-                            "requested");
-                    respond(request, status.remove(request.pathParam(0), loseData));
-                });
+                status -> respondAudited(request, "removal of node " + request.pathParam(0), () -> status.remove(request.pathParam(0), loseData)));
     }
 
     private void invite(AdminRequest request) {
@@ -283,13 +233,7 @@ final class ClusterCalls {
                     body.rejectUnknownFields();
                     withCluster(
                             request,
-                            status -> {
-                                AdminAuditLog.log(
-                                        request.principal(),
-                                        "invitation of a node at " + address,
-                                        "requested");
-                                respond(request, status.invite(address));
-                            });
+                            status -> respondAudited(request, "invitation of a node at " + address, () -> status.invite(address)));
                 });
     }
 
@@ -300,6 +244,23 @@ final class ClusterCalls {
         } else {
             action.accept(cluster);
         }
+    }
+
+    /// Starts a change and responds with its result. Audits both the request and the outcome,
+    /// because the node may stop between them. The result is not logged: it may contain a token.
+    private static void respondAudited(AdminRequest request, String action, Supplier<CompletionStage<Map<String, Object>>> change) {
+        AdminAuditLog.log(request.principal(), action, "requested");
+        CompletionStage<Map<String, Object>> result;
+        try {
+            result = change.get();
+        } catch (NoSuchElementException unknownNode) {
+            result = CompletableFuture.failedFuture(unknownNode);
+        }
+        respond(request, result.whenComplete((fields, failure) -> AdminAuditLog.log(request.principal(), action, failure == null ? "done" : "failed: " + unwrap(failure).getMessage())));
+    }
+
+    private static Throwable unwrap(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     private static void respond(AdminRequest request, CompletionStage<Map<String, Object>> result) {
@@ -316,11 +277,8 @@ final class ClusterCalls {
     }
 
     private static void respondFailure(AdminRequest request, Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null
-                        ? failure.getCause()
-                        : failure;
-        boolean unknown = cause instanceof java.util.NoSuchElementException;
+        Throwable cause = unwrap(failure);
+        boolean unknown = cause instanceof NoSuchElementException;
         request.respondError(
                 unknown ? 404 : 409,
                 unknown ? "node" : "cluster",

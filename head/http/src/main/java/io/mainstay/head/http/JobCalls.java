@@ -1,5 +1,6 @@
 package io.mainstay.head.http;
 
+import java.util.function.Consumer;
 import io.mainstay.transactions.api.JobOutcome;
 import io.mainstay.transactions.api.JobScheduler;
 import io.mainstay.transactions.api.ScheduledJob;
@@ -84,18 +85,23 @@ record JobCalls(@Nullable JobScheduler jobs) {
                                     0,
                                     "");
                     body.rejectUnknownFields();
-                    audit(request, "job " + job.name());
-                    service.put(job, request.onLoop(outcome -> respond(request, outcome)));
+                    service.put(job, auditedResponder(request, "job " + job.name()));
                 });
     }
 
     private static void remove(JobScheduler service, AdminRequest request) {
-        audit(request, "removal of job " + request.pathParam(0));
-        service.remove(request.pathParam(0), request.onLoop(outcome -> respond(request, outcome)));
+        String name = request.pathParam(0);
+service.remove(name, auditedResponder(request, "removal of job " + name));
     }
 
-    private static void audit(AdminRequest request, String action) {
+    /// Audits the request now, and returns a callback that audits the outcome and responds.
+    private static Consumer<JobOutcome> auditedResponder(AdminRequest request, String action) {
         AdminAuditLog.log(request.principal(), action, "requested");
+        return request.onLoop(outcome -> {
+            // Omit the reason, which may quote a target URL with credentials.
+            AdminAuditLog.log(request.principal(), action, outcome.getClass().getSimpleName());
+            respond(request, outcome);
+        });
     }
 
     private static void respond(AdminRequest request, JobOutcome outcome) {
