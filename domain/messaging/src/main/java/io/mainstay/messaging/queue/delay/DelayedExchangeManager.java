@@ -1,5 +1,6 @@
 package io.mainstay.messaging.queue.delay;
 
+import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.state.DelayedExchangeState;
@@ -40,11 +41,29 @@ public final class DelayedExchangeManager {
         exchanges.put(view.id(), exchange);
         DelayedExchangeState state = machine.delayedExchange(view.id());
         if (state == null) {
-            context.proposeControl(new QueueCommand.OpenDelayed(view.id()), outcome -> {});
+            open(exchange);
         } else {
             exchange.onTakenOver(state);
             dirty.add(exchange);
         }
+    }
+
+    /// Retries until it succeeds, because the state machine drops messages for an unknown exchange.
+    private void open(LeaderDelayedExchange exchange) {
+        context.proposeControl(new QueueCommand.OpenDelayed(exchange.view().id()), outcome -> {
+            if (!(outcome instanceof ProposalOutcome.Applied)) {
+                context.submit(() -> retryOpen(exchange));
+            }
+        });
+    }
+
+    private void retryOpen(LeaderDelayedExchange exchange) {
+        context.runAt(context.nowMs() + LeaderDelayedExchange.RETRY_BACKOFF_MS, () -> {
+            // Otherwise it was deleted, or the next leader opens it.
+            if (exchanges.get(exchange.view().id()) == exchange) {
+                open(exchange);
+            }
+        });
     }
 
     /// Proposes to delete state whose exchange no longer exists. Such state remains if the node

@@ -49,7 +49,7 @@ final class LeaderDelayedExchange {
     private static final long BATCH_BYTES = 1 << 20;
 
     /// The delay before a failed publish or proposal is retried.
-    private static final long RETRY_BACKOFF_MS = 100;
+    static final long RETRY_BACKOFF_MS = 100;
 
     private final DelayedExchangeContext context;
     private final DelayedExchangeManager manager;
