@@ -12,8 +12,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /// A coordination session and the lock that it holds for this process. A background thread sends
-/// heartbeats. The lock is lost when the session expires, or when no heartbeat succeeds within the
-/// session timeout.
+/// heartbeats. The lock is lost when the session expires, or when no heartbeat succeeds within 90%
+/// of the session timeout. A second thread watches that deadline, because a heartbeat can block for
+/// longer.
 final class CliLockSession implements AutoCloseable {
 
     /// Must stay below the client's response timeout.
@@ -21,12 +22,19 @@ final class CliLockSession implements AutoCloseable {
 
     private static final int HEARTBEATS_PER_TIMEOUT = 4;
 
+    /// Leaves the program time to exit before the node can grant the lock to another client.
+    private static final int DEADLINE_PERCENT_OF_TIMEOUT = 90;
+
     private final AdminClient client;
     private final String path;
     private final String session;
     private final int sessionTimeoutMs;
     private final Thread heartbeatThread;
+    private final Thread deadlineThread;
+
+    /// The send time of the last successful request. The node's timeout cannot start earlier.
     private volatile long lastRenewedNanos = System.nanoTime();
+    
     private volatile boolean lost;
     private volatile boolean closed;
     private volatile @Nullable Runnable lostCallback;
@@ -39,6 +47,7 @@ final class CliLockSession implements AutoCloseable {
         this.session = String.valueOf(CliJson.member(created, "session"));
         this.sessionTimeoutMs = (int) ZnodeTreeOptions.number(created, "timeoutMs");
         this.heartbeatThread = Thread.ofVirtual().name("mainstay-lock").start(this::sendHeartbeats);
+this.deadlineThread = Thread.ofVirtual().name("mainstay-lock-deadline").start(this::awaitDeadline);
     }
 
     private String sessionPath() {
@@ -46,15 +55,12 @@ final class CliLockSession implements AutoCloseable {
     }
 
     private void sendHeartbeats() {
-        while (!closed) {
-            long sentNanos = System.nanoTime();
+        while (!closed && !lost) { long sentNanos = System.nanoTime();
             try {
                 client.put(sessionPath(), null);
                 lastRenewedNanos = sentNanos;
             } catch (CliException failure) {
-                boolean expired = failure.exitCode() == ExitCode.NOT_FOUND;
-                if (expired
-                        || System.nanoTime() - lastRenewedNanos > sessionTimeoutMs * 1_000_000L) {
+                if (failure.exitCode() == ExitCode.NOT_FOUND) {
                     markLost();
                     return;
                 }
@@ -62,6 +68,22 @@ final class CliLockSession implements AutoCloseable {
             try {
                 Thread.sleep(sessionTimeoutMs / HEARTBEATS_PER_TIMEOUT);
             } catch (InterruptedException expired) {
+                return;
+            }
+        }
+    }
+
+    private void awaitDeadline() {
+        long validNanos = TimeUnit.MILLISECONDS.toNanos(sessionTimeoutMs) * DEADLINE_PERCENT_OF_TIMEOUT / 100;
+        while (!lost) {
+            long remainingNanos = lastRenewedNanos + validNanos - System.nanoTime();
+            if (remainingNanos <= 0) {
+                markLost();
+                return;
+            }
+            try {
+                TimeUnit.NANOSECONDS.sleep(remainingNanos);
+            } catch (InterruptedException closing) {
                 return;
             }
         }
@@ -117,6 +139,7 @@ final class CliLockSession implements AutoCloseable {
     public void close() {
         closed = true;
         heartbeatThread.interrupt();
+deadlineThread.interrupt();
         if (!lost) {
             client.delete(sessionPath());
         }
