@@ -1,5 +1,8 @@
 package io.mainstay.it;
 
+import io.mainstay.testkit.TestHttp;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
@@ -65,15 +68,23 @@ class ThreeNodesTest {
         return start(name, "cluster.join=" + line.group(1), "cluster.token=" + line.group(2));
     }
 
-    @Test
-    void nodesJoinWithThePrintedCommandsAndAnyOneMayFail() throws Exception {
+    private static int quorumCheckStatus(NodeProcess node) throws Exception {
+        String url = "http://localhost:" + node.managementPort() + "/api/health/checks/node-is-quorum-critical";
+        String guest = Base64.getEncoder().encodeToString("guest:guest".getBytes(StandardCharsets.UTF_8));
+        return TestHttp.call("GET", url, "", "application/json", "Authorization", "Basic " + guest).status();
+    }
+
+    @Test void nodesJoinWithThePrintedCommandsAndAnyOneMayFail() throws Exception {
         NodeProcess one = start("one");
         assertThat(eureka(one).register("ORDERS", "before", LEASE_SECONDS)).isEqualTo(204);
         assertThat(runCli(one, "cluster", "may-stop", "one").exitCode()).isEqualTo(1);
 
-        NodeProcess two = join(one, "two");
+        assertThat(quorumCheckStatus(one)).isEqualTo(200);
+
+NodeProcess two = join(one, "two");
         awaitRegistered(two, "before");
-        NodeProcess three = join(one, "three");
+        Conditions.await("the audited outcome", TIMEOUT, () -> one.process().log().contains("at 127.0.0.1 by anonymous: done"));
+NodeProcess three = join(one, "three");
         awaitRegistered(three, "before");
         assertThat(eureka(three).register("ORDERS", "at-three", LEASE_SECONDS)).isEqualTo(204);
         awaitRegistered(one, "before", "at-three");
@@ -89,7 +100,9 @@ class ThreeNodesTest {
                 TIMEOUT,
                 () -> runCli(two, "cluster", "may-stop", "one").exitCode() == 0);
 
-        one.kill();
+        Conditions.await("a passing quorum check", TIMEOUT, () -> quorumCheckStatus(two) == 200);
+
+one.kill();
         Conditions.await(
                 "a registration without the first node",
                 TIMEOUT,
@@ -97,6 +110,7 @@ class ThreeNodesTest {
         awaitRegistered(three, "before", "at-three", "without-one");
         assertThat(runCli(three, "cluster", "may-stop", "two").out())
                 .contains("one is unreachable");
+assertThat(quorumCheckStatus(two)).isEqualTo(503);
         Conditions.await(
                 "word of the node that is away",
                 TIMEOUT,

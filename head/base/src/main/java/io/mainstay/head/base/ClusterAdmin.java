@@ -17,6 +17,13 @@ public interface ClusterAdmin {
     /// @param node the node's name or id
     CompletionStage<Map<String, Object>> checkSafeToStop(String node);
 
+    /// Like [#checkSafeToStop], for this node.
+    CompletionStage<StopCheck> checkLocalNodeSafeToStop();
+
+    /// @param isOnlyNode whether the cluster has no other node
+    /// @param message a user-facing explanation of `isSafe`
+    record StopCheck(boolean isOnlyNode, boolean isSafe, String message) {}
+
     /// Invites one more node to join the cluster.
     ///
     /// @param address the `host:port` at which the new node will reach this one; the port is

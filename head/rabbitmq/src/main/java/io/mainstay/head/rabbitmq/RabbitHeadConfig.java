@@ -1,5 +1,7 @@
 package io.mainstay.head.rabbitmq;
 
+import java.util.concurrent.CompletionStage;
+import io.mainstay.head.base.ClusterAdmin.StopCheck;
 import io.mainstay.head.web.WebServerConfig;
 
 import java.util.function.Supplier;
@@ -18,6 +20,7 @@ import java.util.function.Supplier;
 /// @param alarm supplies the reason why publishers are blocked, as sent to AMQP clients, or an
 ///     empty string if they are not
 /// @param nodeInfo called for every response; must not block
+/// @param stopCheck checks whether the cluster keeps its quorum without this node; must not block
 public record RabbitHeadConfig(
         WebServerConfig web,
         boolean loopback,
@@ -28,4 +31,4 @@ public record RabbitHeadConfig(
         int maxMessageBytes,
         long consumerTimeoutMs,
         Supplier<String> alarm,
-        Supplier<RabbitNodeInfo> nodeInfo) {}
+        Supplier<RabbitNodeInfo> nodeInfo, Supplier<CompletionStage<StopCheck>> stopCheck) {}

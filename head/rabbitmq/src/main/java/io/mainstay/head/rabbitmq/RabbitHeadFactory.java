@@ -1,5 +1,6 @@
 package io.mainstay.head.rabbitmq;
 
+import io.mainstay.head.base.ClusterAdmin;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.head.base.BrokerDefinitions;
 import io.mainstay.head.base.Head;
@@ -88,7 +89,7 @@ public final class RabbitHeadFactory implements HeadFactory {
                 context.settings().intValue("amqp.message-max-bytes"),
                 context.settings().intValue("amqp.consumer-timeout-ms"),
                 context.services().get(PublishAlarm.class)::activeReason,
-                () -> nodeInfo(context, startedMs));
+                () -> nodeInfo(context, startedMs), () -> context.services().get(ClusterAdmin.class).checkLocalNodeSafeToStop());
     }
 
     private static RabbitNodeInfo nodeInfo(HeadContext context, long startedMs) {

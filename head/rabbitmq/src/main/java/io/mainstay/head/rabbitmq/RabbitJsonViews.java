@@ -204,7 +204,7 @@ final class RabbitJsonViews {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("ack_required", !consumer.autoAck());
         fields.put("active", consumer.active());
-        fields.put("activity_status", consumer.active() ? "up" : "single_active");
+        fields.put("activity_status", consumer.active() ? "up" : "waiting");
         fields.put("arguments", FieldTableJson.toJson(consumer.arguments()));
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("connection_name", connection.name());

@@ -1,5 +1,7 @@
 package io.mainstay.head.rabbitmq;
 
+import java.util.concurrent.CompletableFuture;
+import io.mainstay.head.base.ClusterAdmin.StopCheck;
 import io.mainstay.access.service.AccessService;
 import io.mainstay.access.state.AccessMachine;
 import io.mainstay.head.base.AccessAuthenticator;
@@ -59,6 +61,7 @@ final class RabbitFixture implements AutoCloseable {
     final AccessService access;
     final MessagingService messaging;
     volatile boolean diskAlarm;
+volatile StopCheck stopCheck = new StopCheck(true, false, "the only node");
 
     /// The reason why publishers are blocked.
     volatile String alarm = "";
@@ -131,7 +134,7 @@ final class RabbitFixture implements AutoCloseable {
                         1 << 20,
                         1_800_000,
                         () -> alarm,
-                        this::nodeInfo);
+                        this::nodeInfo, () -> CompletableFuture.completedFuture(stopCheck));
         MessagingTotals totals = new MessagingTotals(messaging, platform.clock());
         AccessAuthenticator authenticator = new AccessAuthenticator(access, false);
         head =

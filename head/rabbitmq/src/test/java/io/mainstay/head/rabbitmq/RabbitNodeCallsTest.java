@@ -1,5 +1,6 @@
 package io.mainstay.head.rabbitmq;
 
+import io.mainstay.head.base.ClusterAdmin.StopCheck;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.head.rabbitmq.RabbitFixture.Response;
@@ -169,5 +170,16 @@ class RabbitNodeCallsTest {
         assertThat(node.call(null, "GET", node.metricsUrl(), null).status()).isEqualTo(401);
         assertThat(node.call("mon:x", "GET", node.metricsUrl(), null).status()).isEqualTo(200);
         assertThat(node.call("app:x", "GET", node.metricsUrl(), null).status()).isEqualTo(403);
+    }
+
+    @Test
+    void nodeIsQuorumCriticalIfItsClusterNeedsIt() throws Exception {
+        String path = "/api/health/checks/node-is-quorum-critical";
+        assertThat(node.get(path).reason()).isEqualTo("single node cluster");
+        node.stopCheck = new StopCheck(false, false, "two is unreachable");
+        assertThat(node.get(path).status()).isEqualTo(503);
+        assertThat(node.get(path).reason()).contains("two is unreachable");
+        node.stopCheck = new StopCheck(false, true, "");
+        assertThat(node.get(path).json().toString()).isEqualTo("{\"status\":\"ok\"}");
     }
 }
