@@ -1,5 +1,6 @@
 package io.mainstay.transactions.service;
 
+import java.util.regex.Pattern;
 import com.cronutils.model.Cron;
 import com.cronutils.model.CronType;
 import com.cronutils.model.definition.CronDefinitionBuilder;
@@ -18,6 +19,9 @@ import java.time.ZonedDateTime;
 
 /// The schedule of a job: a cron expression or a single timestamp.
 final class JobSchedule {
+
+    /// A date and `T`. A cron expression can also contain a `T`, as in `TUE` or `OCT`.
+    private static final Pattern TIMESTAMP_START = Pattern.compile("[-+0-9]+T");
 
     private final @Nullable Instant once;
     private final @Nullable ExecutionTime executionTime;
@@ -40,7 +44,7 @@ final class JobSchedule {
             throw new IllegalArgumentException(
                     "Unknown time zone '%s'; use a name such as Europe/Berlin".formatted(zone), e);
         }
-        if (text.indexOf('T') > 0) {
+        if (TIMESTAMP_START.matcher(text).lookingAt()) {
             try {
                 return new JobSchedule(OffsetDateTime.parse(text).toInstant(), null, zoneId);
             } catch (DateTimeException e) {

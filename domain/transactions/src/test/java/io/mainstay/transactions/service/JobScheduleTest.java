@@ -51,4 +51,12 @@ class JobScheduleTest {
         assertThatThrownBy(() -> JobSchedule.parse("2026-13-01T00:00:00Z", "UTC"))
                 .hasMessageContaining("2026-13-01");
     }
+
+    @Test
+    void weekdaysAndMonthsCanBeNamed() {
+        String after = "2026-12-23T04:00:00Z";
+        assertThat(next("0 9 * * TUE", "UTC", after)).isEqualTo("2026-12-29T09:00:00Z");
+        assertThat(next("0 9 * * THU-SAT", "UTC", after)).isEqualTo("2026-12-24T09:00:00Z");
+        assertThat(next("0 9 1 OCT *", "UTC", after)).isEqualTo("2027-10-01T09:00:00Z");
+    }
 }
