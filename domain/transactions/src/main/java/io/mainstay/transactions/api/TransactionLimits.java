@@ -24,8 +24,9 @@ public final class TransactionLimits {
     /// Applies to a workflow's result and to its failure reason.
     public static final int MAX_RESULT_LENGTH = 4_096;
 
-    /// The limit on operator actions recorded per transaction; the latest are kept.
-    public static final int MAX_AUDIT_ENTRIES = 20;
+    /// A transaction with this many recorded operator actions accepts no further manual retry. The
+    /// other actions stay possible: each can succeed only a few times per branch.
+    public static final int MAX_AUDIT_ENTRIES = 10_000;
 
     /// The upper bound of every timeout, backoff and delay.
     public static final long MAX_DURATION_MS = 365L * 86_400_000;
