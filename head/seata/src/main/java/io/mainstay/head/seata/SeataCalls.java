@@ -113,7 +113,8 @@ final class SeataCalls {
     }
 
     private void handleMerged(List<SeataRequest> all, SeataClient client, Consumer<byte[]> done) {
-        byte[][] responses = new byte[all.size()][];
+        if (all.isEmpty()) { done.accept(SeataResponses.merged(List.of())); return; }
+byte[][] responses = new byte[all.size()][];
         AtomicInteger remaining = new AtomicInteger(all.size());
         for (int i = 0; i < responses.length; i++) {
             int index = i;
