@@ -40,6 +40,7 @@ class Http2ProtocolErrorsTest {
     private Socket socket;
     private DataOutputStream out;
     private DataInputStream in;
+private int receivedBodyBytes;
 
     @BeforeEach
     void open() throws IOException {
@@ -101,6 +102,7 @@ class Http2ProtocolErrorsTest {
             int flags = in.readUnsignedByte();
             int of = in.readInt();
             byte[] payload = in.readNBytes(length);
+receivedBodyBytes += type == DATA ? length : 0;
             if (of == stream && type == RESET) {
                 return payload[3];
             }
@@ -214,5 +216,15 @@ class Http2ProtocolErrorsTest {
         headers(END_STREAM, stream, with("host", "a"));
         assertThat(awaitStreamEnd(stream)).isEqualTo(RESPONDED);
         assertThat(service.heads()).hasSize(1);
+    }
+
+    @Test
+    void responseToHeadHasNoBody() throws IOException {
+        headers(END_STREAM, 1, ":method", "HEAD", ":scheme", "http", ":path", "/none", "host", "a");
+        assertThat(awaitStreamEnd(1)).isEqualTo(RESPONDED);
+        assertThat(receivedBodyBytes).isZero();
+        headers(END_STREAM, 3, ":method", "GET", ":scheme", "http", ":path", "/none", "host", "a");
+        assertThat(awaitStreamEnd(3)).isEqualTo(RESPONDED);
+        assertThat(receivedBodyBytes).isPositive();
     }
 }
