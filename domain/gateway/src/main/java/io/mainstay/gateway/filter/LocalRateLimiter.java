@@ -44,15 +44,21 @@ public final class LocalRateLimiter {
         return table.size() < MAX_KEYS || table.containsKey(shortKey) ? shortKey : "";
     }
 
+    /// Evicts idle keys from both tables, once in [#CLEANUP_INTERVAL] calls.
+    private void evictPeriodically(long now) {
+        if ((callCount.incrementAndGet() & (CLEANUP_INTERVAL - 1)) == 0) {
+            fullAtNanos.values().removeIf(fullAt -> fullAt.get() - now <= 0);
+            windows.values().removeIf(window -> window.isExpired(now));
+        }
+    }
+
     /// Takes tokens from a token bucket if it has enough.
     ///
     /// @param rate the refill rate in tokens per second
     /// @param burst the capacity of the bucket
     Decision takeTokens(String key, double rate, long burst, long tokens) {
         long now = clock.nanoTime();
-        if ((callCount.incrementAndGet() & (CLEANUP_INTERVAL - 1)) == 0) {
-            fullAtNanos.values().removeIf(fullAt -> fullAt.get() - now <= 0);
-        }
+        evictPeriodically(now);
         String tableKey = boundedKey(key, fullAtNanos);
         AtomicLong bucket = fullAtNanos.computeIfAbsent(tableKey, _ -> new AtomicLong(now));
         double nanosPerToken = 1e9 / rate;
@@ -81,9 +87,7 @@ public final class LocalRateLimiter {
     ///     remain
     Decision countInWindow(String key, long max, long windowMs) {
         long now = clock.nanoTime();
-        if ((callCount.incrementAndGet() & (CLEANUP_INTERVAL - 1)) == 0) {
-            windows.values().removeIf(window -> window.isExpired(now));
-        }
+        evictPeriodically(now);
         String tableKey = boundedKey(key, windows);
         return windows.computeIfAbsent(tableKey, _ -> new SlidingWindow(windowMs * 1_000_000, now))
                 .tryCount(max, now);
@@ -96,7 +100,8 @@ public final class LocalRateLimiter {
     /// @return the milliseconds until the slot is due, or -1 if too many requests are waiting
     long reserveSlot(String key, long rate, long maxWaiting) {
         long now = clock.nanoTime();
-        long intervalNanos = 1_000_000_000 / rate;
+        evictPeriodically(now);
+long intervalNanos = 1_000_000_000 / rate;
         AtomicLong nextSlotNanos =
                 fullAtNanos.computeIfAbsent(boundedKey(key, fullAtNanos), _ -> new AtomicLong(now));
         while (true) {

@@ -59,4 +59,14 @@ class LocalRateLimiterTest {
         nowMs += 10_000;
         assertThat(limits.reserveSlot("all", 10, 5)).isZero();
     }
+
+    @Test
+    void idleLeakyBucketsAreEvictedSoNewCallersGetTheirOwn() {
+        int delayed = 0;
+        for (int caller = 0; caller < 510_000; caller++) {
+            nowMs++;
+            delayed += limits.reserveSlot("caller " + caller, 1, 0) == 0 ? 0 : 1;
+        }
+        assertThat(delayed).isZero();
+    }
 }
