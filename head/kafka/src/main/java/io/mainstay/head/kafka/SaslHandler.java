@@ -217,11 +217,11 @@ final class SaslHandler {
                 .setErrorMessage(message);
     }
 
-    private static String errorMessage(AuthResult verdict) {
+    /// @param verdict `Granted` if the credentials are valid but the user is not admitted
+    static String errorMessage(AuthResult verdict) {
         return switch (verdict) {
             case AuthResult.Unavailable _ -> "Credentials cannot be verified right now; try again";
-            case AuthResult.Granted(ClientPrincipal principal) ->
-                    KafkaRoleAuthorizer.rejectionReason(principal);
+            case AuthResult.Granted(ClientPrincipal principal) -> KafkaRoleAuthorizer.canAuthenticate(principal) ? "User 'guest' can connect only from the node's own machine" : KafkaRoleAuthorizer.rejectionReason(principal);
             case AuthResult.Denied _, AuthResult.NeedsFullCheck _ -> INVALID_CREDENTIALS;
         };
     }
