@@ -1,5 +1,6 @@
 package io.mainstay.server;
 
+import java.util.Locale;
 import io.mainstay.cli.BackupCommand;
 import io.mainstay.cli.CliErrorHandlers;
 import io.mainstay.cli.CommandTree;
@@ -121,6 +122,8 @@ public final class Main implements Runnable {
     }
 
     public static void main(String[] arguments) {
+        // Programs parse the numbers in responses and messages, whatever the machine's locale is.
+        Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
         // Not a method reference, which would load the node's classes for every command.
         NodeStarter starter = config -> ServerNode.start(config);
         System.exit(commandLine(starter, arguments).execute(arguments));

@@ -1,5 +1,6 @@
 package io.mainstay.head.zookeeper;
 
+import java.util.Locale;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.SessionView;
 import io.mainstay.coordination.tree.ZnodeTree;
@@ -81,7 +82,7 @@ final class FourLetterCommands {
     private String server() {
         ZnodeTree tree = coordination.tree();
         ZooKeeperConnectionStats traffic = clients.totalStats();
-        return """
+        return String.format(Locale.ROOT, """
                 Latency min/avg/max: %d/%.4f/%d
                 Received: %d
                 Sent: %d
@@ -90,8 +91,7 @@ final class FourLetterCommands {
                 Zxid: 0x%x
                 Mode: %s
                 Node count: %d
-                """
-                .formatted(
+                """, 
                         traffic.minLatencyMs(),
                         traffic.avgLatencyMs(),
                         traffic.maxLatencyMs(),

@@ -1,5 +1,6 @@
 package io.mainstay.head.zookeeper;
 
+import java.util.Locale;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.coordination.api.Coordination;
@@ -41,6 +42,7 @@ class ReadOnlyModeTest {
                                         case "watches" -> watches;
                                         case "isServing" -> serving;
                                         case "hasFailed" -> false;
+                                        case "mode" -> Coordination.Mode.STANDALONE;
                                         case "limits" -> CoordinationLimits.DEFAULT;
                                         default -> null;
                                     });
@@ -106,5 +108,18 @@ class ReadOnlyModeTest {
     void otherClientsWaitForASession() throws Exception {
         connect(false);
         assertThat(channel.<ByteBuf>readOutbound()).isNull();
+    }
+
+    @Test
+    void serverStatsDoNotDependOnTheLocale() {
+        serving = true;
+        FourLetterCommands commands = new FourLetterCommands(new ZooKeeperServerStats(coordination, clients, "", Map.of(), Map::of));
+        Locale before = Locale.getDefault(Locale.Category.FORMAT);
+        Locale.setDefault(Locale.Category.FORMAT, Locale.GERMANY);
+        try {
+            assertThat(commands.execute("srvr", false)).contains("/0.0000/");
+        } finally {
+            Locale.setDefault(Locale.Category.FORMAT, before);
+        }
     }
 }
