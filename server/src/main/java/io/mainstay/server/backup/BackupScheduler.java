@@ -1,5 +1,6 @@
 package io.mainstay.server.backup;
 
+import java.util.regex.Pattern;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Threads;
@@ -118,7 +119,8 @@ public final class BackupScheduler implements AutoCloseable {
             Directories.create(plan.directory());
             List<Path> backups = listBackups();
             if (backups.isEmpty() || createdAt(backups.getLast()).isBefore(lastDue(now))) {
-                Path file = createBackup(now);
+                removePartialFiles();
+Path file = createBackup(now);
                 LOG.info("Created backup {} ({} bytes)", file, Files.size(file));
                 removeOld();
             }
@@ -172,6 +174,19 @@ public final class BackupScheduler implements AutoCloseable {
             return target;
         } finally {
             Files.deleteIfExists(partial);
+        }
+    }
+
+    /// Deletes the incomplete backups that a killed process of this node left behind.
+    private void removePartialFiles() throws IOException {
+        // Another node's name can start with this one's, so match the whole file name.
+        Pattern name = Pattern.compile(Pattern.quote(prefix) + "[0-9]+" + Pattern.quote(PARTIAL_SUFFIX));
+        try (Stream<Path> files = Files.list(plan.directory())) {
+            for (Path file : files.toList()) {
+                if (name.matcher(file.getFileName().toString()).matches()) {
+                    Files.deleteIfExists(file);
+                }
+            }
         }
     }
 

@@ -123,4 +123,12 @@ class BackupSchedulerTest {
         assertThat(files()).hasSize(1);
         assertThat(schedule.failure()).isEmpty();
     }
+
+    @Test
+    void partialFileOfAKilledProcessIsDeleted() throws IOException {
+        Files.createTempFile(directory, "mainstay-node_1-", ".part");
+        Files.createFile(directory.resolve("mainstay-node_1-2-345.part"));
+        schedule(7, 2).runIfDue();
+        assertThat(files()).containsExactly("mainstay-node_1-2-345.part", "mainstay-node_1-20260301T102030Z.backup");
+    }
 }
