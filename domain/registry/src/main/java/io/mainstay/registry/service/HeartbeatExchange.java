@@ -60,10 +60,18 @@ final class HeartbeatExchange {
     private final Executor ticker;
     private final HeartbeatBatcher batcher = new HeartbeatBatcher();
     private Map<Integer, Integer> leaders = Map.of();
-    private final TreeMap<Integer, List<Scope>> suspendedByNode = new TreeMap<>();
+    private final TreeMap<Integer, SuspensionReport> suspendedByNode = new TreeMap<>();
     private long lastTick;
     private long lastSentAt;
     private volatile boolean isSingleNode;
+
+    /// The scopes in which another node has suspended evictions, according to its last batch.
+    private record SuspensionReport(List<Scope> scopes, long arrivedNanos) {
+
+        boolean isExpired(long now) {
+            return now - arrivedNanos > PeerHeartbeatTracker.PEER_TIMEOUT_MS * NANOS;
+        }
+    }
 
     /// Receives the end of a session on another node.
     @FunctionalInterface
@@ -139,6 +147,7 @@ final class HeartbeatExchange {
         lastTick = now;
         Set<Integer> others = rpc.transport().others();
         suspendedByNode.keySet().retainAll(others);
+suspendedByNode.values().removeIf(report -> report.isExpired(now));
         isSingleNode = others.isEmpty();
         if (isSingleNode
                 || table.services().isEmpty() && now - lastSentAt < IDLE_INTERVAL_MS * NANOS) {
@@ -199,10 +208,10 @@ final class HeartbeatExchange {
         return leaders.getOrDefault(groupOf.applyAsInt(name), -1);
     }
 
-    /// Returns the scopes in which other nodes have suspended evictions, as last reported.
+    /// Returns the scopes in which reachable nodes have suspended evictions, as last reported.
     List<Scope> suspendedElsewhere() {
         List<Scope> all = new ArrayList<>();
-        suspendedByNode.values().forEach(all::addAll);
+        suspendedByNode.values().forEach(report -> all.addAll(report.scopes()));
         return all;
     }
 
@@ -237,6 +246,6 @@ final class HeartbeatExchange {
             sessionEndListener.onSessionEnded(
                     end.key(), end.registration(), new LeaseHolder(node, end.session()));
         }
-        suspendedByNode.put(node, batch.suspended());
+        suspendedByNode.put(node, new SuspensionReport(batch.suspended(), arrived));
     }
 }

@@ -1,5 +1,6 @@
 package io.mainstay.registry.service;
 
+import io.mainstay.registry.api.ProtectionView;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.registry.api.LeaseTerms;
@@ -407,5 +408,27 @@ class LeaseClusterTest {
         long heartbeats = 6 * 200 * 10 * 2 / 3;
         assertThat((cluster.link.bytes() - before) / heartbeats).isLessThan(20);
         assertThat(cluster.evictedAt).isEmpty();
+    }
+
+    @Test
+    void suspensionOfADeadNodeIsNoLongerReported() {
+        cluster = new SimulatedLeaseCluster(3, ProtectionConfig.DEFAULT);
+        for (int i = 0; i < 12; i++) {
+            cluster.add(SimulatedLeaseCluster.serviceIn(0, 0), "i" + i, SHORT, 1 + i % 3).isDead = i > 2;
+        }
+        cluster.run(10_000);
+        assertThat(isSuspendedAt(3)).isTrue();
+        cluster.kill(1, 2);
+        for (Client client : cluster.clients.values()) {
+            client.isDead = false;
+            client.node = 2;
+        }
+        cluster.run(30_000);
+        assertThat(isSuspendedAt(3)).isFalse();
+    }
+
+    private boolean isSuspendedAt(int node) {
+        ProtectionView view = cluster.leases(node).protection();
+        return view.global().tripped() || view.services().stream().anyMatch(ProtectionView.Scope::tripped);
     }
 }
