@@ -26,13 +26,15 @@ record ZnodeLoad(String operation, int clients, int window, int seconds, int byt
         this(operation, clients, window, seconds, DEFAULT_BYTES);
     }
 
-    /// @param micros the latency of each request, sorted
+    /// @param micros the latencies of the last requests of each client, sorted
     record Result(long requests, double seconds, long[] micros) {
 
         long percentile(double fraction) {
             return micros.length == 0 ? 0 : micros[(int) (fraction * (micros.length - 1))];
         }
     }
+
+    private record ClientResult(long requests, long[] micros) {}
 
     Result run(int port) throws Exception {
         String root = "/bench" + ROOT_COUNTER.incrementAndGet();
@@ -41,24 +43,22 @@ record ZnodeLoad(String operation, int clients, int window, int seconds, int byt
             setup.flush();
             setup.readResponse();
         }
-        List<Callable<long[]>> tasks = new ArrayList<>();
+        List<Callable<ClientResult>> tasks = new ArrayList<>();
         for (int i = 0; i < clients; i++) {
             String clientPath = root + "/c" + i;
             tasks.add(() -> runClient(port, clientPath));
         }
         long startNanos = System.nanoTime();
         try (ExecutorService threads = Executors.newFixedThreadPool(clients)) {
-            List<long[]> times = new ArrayList<>();
-            for (Future<long[]> future : threads.invokeAll(tasks)) {
-                times.add(future.get());
+            List<long[]> times = new ArrayList<>(); long requests = 0; for (Future<ClientResult> future : threads.invokeAll(tasks)) { ClientResult client = future.get(); times.add(client.micros()); requests += client.requests();
             }
             double elapsedSeconds = (System.nanoTime() - startNanos) / 1e9;
             long[] micros = times.stream().flatMapToLong(Arrays::stream).sorted().toArray();
-            return new Result(micros.length, elapsedSeconds, micros);
+            return new Result(requests, elapsedSeconds, micros);
         }
     }
 
-    private long[] runClient(int port, String clientPath) throws IOException {
+    private ClientResult runClient(int port, String clientPath) throws IOException {
         byte[] data = new byte[bytes];
         long[] micros = new long[MAX_SAMPLES / clients];
         int count = 0;
@@ -78,7 +78,7 @@ record ZnodeLoad(String operation, int clients, int window, int seconds, int byt
                 }
             }
         }
-        return Arrays.copyOf(micros, Math.min(count, micros.length));
+        return new ClientResult(count, Arrays.copyOf(micros, Math.min(count, micros.length)));
     }
 
     private void addRequest(RawZooKeeperClient session, String clientPath, byte[] data, int number)
