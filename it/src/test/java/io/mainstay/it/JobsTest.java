@@ -58,7 +58,10 @@ class JobsTest {
                     .isEqualTo(200);
             assertThat(TestHttp.call("PUT", jobs + "bad", wish.formatted("soon", target)).body())
                     .contains("'soon'");
-Conditions.await("the audited outcome", TIMEOUT, () ->  node.process().log().contains("job bad by anonymous: Refused"));
+            Conditions.await(
+                    "the audited outcome",
+                    TIMEOUT,
+                    () -> node.process().log().contains("job bad by anonymous: Refused"));
 
             node.kill();
             node.restart();

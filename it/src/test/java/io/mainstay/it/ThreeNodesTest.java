@@ -1,21 +1,21 @@
 package io.mainstay.it;
 
-import io.mainstay.testkit.TestHttp;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -69,22 +69,31 @@ class ThreeNodesTest {
     }
 
     private static int quorumCheckStatus(NodeProcess node) throws Exception {
-        String url = "http://localhost:" + node.managementPort() + "/api/health/checks/node-is-quorum-critical";
-        String guest = Base64.getEncoder().encodeToString("guest:guest".getBytes(StandardCharsets.UTF_8));
-        return TestHttp.call("GET", url, "", "application/json", "Authorization", "Basic " + guest).status();
+        String url =
+                "http://localhost:"
+                        + node.managementPort()
+                        + "/api/health/checks/node-is-quorum-critical";
+        String guest =
+                Base64.getEncoder().encodeToString("guest:guest".getBytes(StandardCharsets.UTF_8));
+        return TestHttp.call("GET", url, "", "application/json", "Authorization", "Basic " + guest)
+                .status();
     }
 
-    @Test void nodesJoinWithThePrintedCommandsAndAnyOneMayFail() throws Exception {
+    @Test
+    void nodesJoinWithThePrintedCommandsAndAnyOneMayFail() throws Exception {
         NodeProcess one = start("one");
         assertThat(eureka(one).register("ORDERS", "before", LEASE_SECONDS)).isEqualTo(204);
         assertThat(runCli(one, "cluster", "may-stop", "one").exitCode()).isEqualTo(1);
 
         assertThat(quorumCheckStatus(one)).isEqualTo(200);
 
-NodeProcess two = join(one, "two");
+        NodeProcess two = join(one, "two");
         awaitRegistered(two, "before");
-        Conditions.await("the audited outcome", TIMEOUT, () -> one.process().log().contains("at 127.0.0.1 by anonymous: done"));
-NodeProcess three = join(one, "three");
+        Conditions.await(
+                "the audited outcome",
+                TIMEOUT,
+                () -> one.process().log().contains("at 127.0.0.1 by anonymous: done"));
+        NodeProcess three = join(one, "three");
         awaitRegistered(three, "before");
         assertThat(eureka(three).register("ORDERS", "at-three", LEASE_SECONDS)).isEqualTo(204);
         awaitRegistered(one, "before", "at-three");
@@ -102,7 +111,7 @@ NodeProcess three = join(one, "three");
 
         Conditions.await("a passing quorum check", TIMEOUT, () -> quorumCheckStatus(two) == 200);
 
-one.kill();
+        one.kill();
         Conditions.await(
                 "a registration without the first node",
                 TIMEOUT,
@@ -110,7 +119,7 @@ one.kill();
         awaitRegistered(three, "before", "at-three", "without-one");
         assertThat(runCli(three, "cluster", "may-stop", "two").out())
                 .contains("one is unreachable");
-assertThat(quorumCheckStatus(two)).isEqualTo(503);
+        assertThat(quorumCheckStatus(two)).isEqualTo(503);
         Conditions.await(
                 "word of the node that is away",
                 TIMEOUT,

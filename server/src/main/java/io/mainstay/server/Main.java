@@ -1,6 +1,5 @@
 package io.mainstay.server;
 
-import java.util.Locale;
 import io.mainstay.cli.BackupCommand;
 import io.mainstay.cli.CliErrorHandlers;
 import io.mainstay.cli.CommandTree;
@@ -37,6 +36,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 
 /// The entry point of `mainstay COMMAND`.

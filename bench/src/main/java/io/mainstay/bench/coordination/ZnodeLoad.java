@@ -50,7 +50,12 @@ record ZnodeLoad(String operation, int clients, int window, int seconds, int byt
         }
         long startNanos = System.nanoTime();
         try (ExecutorService threads = Executors.newFixedThreadPool(clients)) {
-            List<long[]> times = new ArrayList<>(); long requests = 0; for (Future<ClientResult> future : threads.invokeAll(tasks)) { ClientResult client = future.get(); times.add(client.micros()); requests += client.requests();
+            List<long[]> times = new ArrayList<>();
+            long requests = 0;
+            for (Future<ClientResult> future : threads.invokeAll(tasks)) {
+                ClientResult client = future.get();
+                times.add(client.micros());
+                requests += client.requests();
             }
             double elapsedSeconds = (System.nanoTime() - startNanos) / 1e9;
             long[] micros = times.stream().flatMapToLong(Arrays::stream).sorted().toArray();

@@ -74,8 +74,14 @@ public final class ProcessUsage {
         Matcher used = USED.matcher(jcmd(java, pid, "GC.heap_info"));
         long total = 0;
         while (used.find()) {
-            total += Long.parseLong(used.group(1)) * 1024; }
-if (total == 0) { throw new IOException("Cannot read the heap usage of process " + pid + ": it must run with -XX:+UseSerialGC"); }
+            total += Long.parseLong(used.group(1)) * 1024;
+        }
+        if (total == 0) {
+            throw new IOException(
+                    "Cannot read the heap usage of process "
+                            + pid
+                            + ": it must run with -XX:+UseSerialGC");
+        }
         return total;
     }
 

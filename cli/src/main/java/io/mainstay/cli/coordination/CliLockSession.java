@@ -34,7 +34,7 @@ final class CliLockSession implements AutoCloseable {
 
     /// The send time of the last successful request. The node's timeout cannot start earlier.
     private volatile long lastRenewedNanos = System.nanoTime();
-    
+
     private volatile boolean lost;
     private volatile boolean closed;
     private volatile @Nullable Runnable lostCallback;
@@ -47,7 +47,8 @@ final class CliLockSession implements AutoCloseable {
         this.session = String.valueOf(CliJson.member(created, "session"));
         this.sessionTimeoutMs = (int) ZnodeTreeOptions.number(created, "timeoutMs");
         this.heartbeatThread = Thread.ofVirtual().name("mainstay-lock").start(this::sendHeartbeats);
-this.deadlineThread = Thread.ofVirtual().name("mainstay-lock-deadline").start(this::awaitDeadline);
+        this.deadlineThread =
+                Thread.ofVirtual().name("mainstay-lock-deadline").start(this::awaitDeadline);
     }
 
     private String sessionPath() {
@@ -55,7 +56,8 @@ this.deadlineThread = Thread.ofVirtual().name("mainstay-lock-deadline").start(th
     }
 
     private void sendHeartbeats() {
-        while (!closed && !lost) { long sentNanos = System.nanoTime();
+        while (!closed && !lost) {
+            long sentNanos = System.nanoTime();
             try {
                 client.put(sessionPath(), null);
                 lastRenewedNanos = sentNanos;
@@ -74,7 +76,8 @@ this.deadlineThread = Thread.ofVirtual().name("mainstay-lock-deadline").start(th
     }
 
     private void awaitDeadline() {
-        long validNanos = TimeUnit.MILLISECONDS.toNanos(sessionTimeoutMs) * DEADLINE_PERCENT_OF_TIMEOUT / 100;
+        long validNanos =
+                TimeUnit.MILLISECONDS.toNanos(sessionTimeoutMs) * DEADLINE_PERCENT_OF_TIMEOUT / 100;
         while (!lost) {
             long remainingNanos = lastRenewedNanos + validNanos - System.nanoTime();
             if (remainingNanos <= 0) {
@@ -139,7 +142,7 @@ this.deadlineThread = Thread.ofVirtual().name("mainstay-lock-deadline").start(th
     public void close() {
         closed = true;
         heartbeatThread.interrupt();
-deadlineThread.interrupt();
+        deadlineThread.interrupt();
         if (!lost) {
             client.delete(sessionPath());
         }

@@ -1,6 +1,5 @@
 package io.mainstay.server.backup;
 
-import java.util.regex.Pattern;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Threads;
@@ -34,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Creates backups at configured hours of the day and keeps the newest ones. The file names record
@@ -120,7 +120,7 @@ public final class BackupScheduler implements AutoCloseable {
             List<Path> backups = listBackups();
             if (backups.isEmpty() || createdAt(backups.getLast()).isBefore(lastDue(now))) {
                 removePartialFiles();
-Path file = createBackup(now);
+                Path file = createBackup(now);
                 LOG.info("Created backup {} ({} bytes)", file, Files.size(file));
                 removeOld();
             }
@@ -180,7 +180,8 @@ Path file = createBackup(now);
     /// Deletes the incomplete backups that a killed process of this node left behind.
     private void removePartialFiles() throws IOException {
         // Another node's name can start with this one's, so match the whole file name.
-        Pattern name = Pattern.compile(Pattern.quote(prefix) + "[0-9]+" + Pattern.quote(PARTIAL_SUFFIX));
+        Pattern name =
+                Pattern.compile(Pattern.quote(prefix) + "[0-9]+" + Pattern.quote(PARTIAL_SUFFIX));
         try (Stream<Path> files = Files.list(plan.directory())) {
             for (Path file : files.toList()) {
                 if (name.matcher(file.getFileName().toString()).matches()) {

@@ -152,7 +152,14 @@ public final class ClusterAdminService implements ClusterAdmin {
     @Override
     public CompletionStage<StopCheck> checkLocalNodeSafeToStop() {
         int self = groups.nodeId();
-        return collector.collect().thenApply(now -> new StopCheck(now.names().size() == 1, now.canStop(self), now.stopMessage(self)));
+        return collector
+                .collect()
+                .thenApply(
+                        now ->
+                                new StopCheck(
+                                        now.names().size() == 1,
+                                        now.canStop(self),
+                                        now.stopMessage(self)));
     }
 
     /// @throws NoSuchElementException with a user-facing message if no node matches, or more than

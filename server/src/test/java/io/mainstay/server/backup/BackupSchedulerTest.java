@@ -129,6 +129,8 @@ class BackupSchedulerTest {
         Files.createTempFile(directory, "mainstay-node_1-", ".part");
         Files.createFile(directory.resolve("mainstay-node_1-2-345.part"));
         schedule(7, 2).runIfDue();
-        assertThat(files()).containsExactly("mainstay-node_1-2-345.part", "mainstay-node_1-20260301T102030Z.backup");
+        assertThat(files())
+                .containsExactly(
+                        "mainstay-node_1-2-345.part", "mainstay-node_1-20260301T102030Z.backup");
     }
 }

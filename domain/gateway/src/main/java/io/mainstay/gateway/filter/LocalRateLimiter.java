@@ -101,7 +101,7 @@ public final class LocalRateLimiter {
     long reserveSlot(String key, long rate, long maxWaiting) {
         long now = clock.nanoTime();
         evictPeriodically(now);
-long intervalNanos = 1_000_000_000 / rate;
+        long intervalNanos = 1_000_000_000 / rate;
         AtomicLong nextSlotNanos =
                 fullAtNanos.computeIfAbsent(boundedKey(key, fullAtNanos), _ -> new AtomicLong(now));
         while (true) {

@@ -147,7 +147,7 @@ final class HeartbeatExchange {
         lastTick = now;
         Set<Integer> others = rpc.transport().others();
         suspendedByNode.keySet().retainAll(others);
-suspendedByNode.values().removeIf(report -> report.isExpired(now));
+        suspendedByNode.values().removeIf(report -> report.isExpired(now));
         isSingleNode = others.isEmpty();
         if (isSingleNode
                 || table.services().isEmpty() && now - lastSentAt < IDLE_INTERVAL_MS * NANOS) {

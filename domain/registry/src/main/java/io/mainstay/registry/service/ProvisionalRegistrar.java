@@ -242,13 +242,20 @@ final class ProvisionalRegistrar {
                             outcome instanceof ChangeOutcome.Unknown
                                     || outcome instanceof Rejected refused
                                             && refused.reason() == Reason.UNAVAILABLE;
-                    if (retry) { return; }
-if (outcome instanceof Rejected rejected) {
-LOG.warn("Provisional registration of {} was rejected by the cluster and is removed: {}", key, rejected.message());
-} else { LOG.info(
+                    if (retry) {
+                        return;
+                    }
+                    if (outcome instanceof Rejected rejected) {
+                        LOG.warn(
+                                "Provisional registration of {} was rejected by the cluster and is removed: {}",
+                                key,
+                                rejected.message());
+                    } else {
+                        LOG.info(
                                 "Provisional registration of {} was handed over to the cluster",
-                                key); }
-remove(group, key, () -> {});
+                                key);
+                    }
+                    remove(group, key, () -> {});
                 });
     }
 }

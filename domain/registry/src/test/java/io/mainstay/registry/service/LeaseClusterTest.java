@@ -1,10 +1,10 @@
 package io.mainstay.registry.service;
 
-import io.mainstay.registry.api.ProtectionView;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.LeaseView;
+import io.mainstay.registry.api.ProtectionView;
 import io.mainstay.registry.lease.PeerHeartbeatTracker;
 import io.mainstay.registry.lease.ProtectionConfig;
 import io.mainstay.registry.service.SimulatedLeaseCluster.Client;
@@ -414,7 +414,8 @@ class LeaseClusterTest {
     void suspensionOfADeadNodeIsNoLongerReported() {
         cluster = new SimulatedLeaseCluster(3, ProtectionConfig.DEFAULT);
         for (int i = 0; i < 12; i++) {
-            cluster.add(SimulatedLeaseCluster.serviceIn(0, 0), "i" + i, SHORT, 1 + i % 3).isDead = i > 2;
+            cluster.add(SimulatedLeaseCluster.serviceIn(0, 0), "i" + i, SHORT, 1 + i % 3).isDead =
+                    i > 2;
         }
         cluster.run(10_000);
         assertThat(isSuspendedAt(3)).isTrue();
@@ -429,6 +430,7 @@ class LeaseClusterTest {
 
     private boolean isSuspendedAt(int node) {
         ProtectionView view = cluster.leases(node).protection();
-        return view.global().tripped() || view.services().stream().anyMatch(ProtectionView.Scope::tripped);
+        return view.global().tripped()
+                || view.services().stream().anyMatch(ProtectionView.Scope::tripped);
     }
 }

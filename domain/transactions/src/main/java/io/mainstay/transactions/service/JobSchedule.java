@@ -1,6 +1,5 @@
 package io.mainstay.transactions.service;
 
-import java.util.regex.Pattern;
 import com.cronutils.model.Cron;
 import com.cronutils.model.CronType;
 import com.cronutils.model.definition.CronDefinitionBuilder;
@@ -16,6 +15,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.util.regex.Pattern;
 
 /// The schedule of a job: a cron expression or a single timestamp.
 final class JobSchedule {

@@ -424,7 +424,10 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
     @Override
     public void operate(String gid, OperatorRequest request, Consumer<TransactionOutcome> done) {
         GlobalTransaction found = lookUp(gid);
-        Optional<String> problem = found == null ? Optional.empty() : TransactionValidator.validate(request, found.auditEntries().size());
+        Optional<String> problem =
+                found == null
+                        ? Optional.empty()
+                        : TransactionValidator.validate(request, found.auditEntries().size());
         if (problem.isPresent()) {
             done.accept(new Rejected(Reason.INVALID, problem.get()));
         } else {

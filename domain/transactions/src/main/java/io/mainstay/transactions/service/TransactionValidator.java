@@ -1,8 +1,8 @@
 package io.mainstay.transactions.service;
 
+import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
-import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionLimits;
@@ -26,10 +26,13 @@ final class TransactionValidator {
 
     /// @param recordedActions the number of operator actions that the transaction already has
     static Optional<String> validate(OperatorRequest request, int recordedActions) {
-        if (request.action() != OperatorAction.RETRY || recordedActions < TransactionLimits.MAX_AUDIT_ENTRIES) {
+        if (request.action() != OperatorAction.RETRY
+                || recordedActions < TransactionLimits.MAX_AUDIT_ENTRIES) {
             return Optional.empty();
         }
-        return Optional.of("Too many manual retries: the limit is %d operator actions per transaction. Skip the branch, or compensate or stop the transaction.".formatted(TransactionLimits.MAX_AUDIT_ENTRIES));
+        return Optional.of(
+                "Too many manual retries: the limit is %d operator actions per transaction. Skip the branch, or compensate or stop the transaction."
+                        .formatted(TransactionLimits.MAX_AUDIT_ENTRIES));
     }
 
     static Optional<String> validate(TransactionDraft draft, BranchCallerRegistry callers) {

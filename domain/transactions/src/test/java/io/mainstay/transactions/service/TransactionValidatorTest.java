@@ -1,10 +1,12 @@
 package io.mainstay.transactions.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
+
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
 import io.mainstay.transactions.api.TransactionLimits;
+
+import org.junit.jupiter.api.Test;
 
 class TransactionValidatorTest {
 
@@ -14,7 +16,9 @@ class TransactionValidatorTest {
         for (OperatorAction action : OperatorAction.values()) {
             OperatorRequest request = new OperatorRequest(action, "", "ann", "");
             assertThat(TransactionValidator.validate(request, max - 1)).isEmpty();
-            assertThat(TransactionValidator.validate(request, max).isPresent()).as(action.name()).isEqualTo(action == OperatorAction.RETRY);
+            assertThat(TransactionValidator.validate(request, max).isPresent())
+                    .as(action.name())
+                    .isEqualTo(action == OperatorAction.RETRY);
         }
     }
 }

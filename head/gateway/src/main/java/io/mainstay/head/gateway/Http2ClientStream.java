@@ -187,7 +187,8 @@ final class Http2ClientStream extends ChannelInboundHandlerAdapter implements Do
     }
 
     private void startExchange(Http2HeadersFrame frame) {
-        Http2ResponseWriter writer = new Http2ResponseWriter(this, "HEAD".contentEquals(frame.headers().method()));
+        Http2ResponseWriter writer =
+                new Http2ResponseWriter(this, "HEAD".contentEquals(frame.headers().method()));
         try {
             RequestHead head = parseHead(frame);
             GatewayRequest request =

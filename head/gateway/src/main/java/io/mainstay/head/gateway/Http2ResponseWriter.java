@@ -15,11 +15,13 @@ import io.netty.handler.codec.http2.DefaultHttp2HeadersFrame;
 final class Http2ResponseWriter implements ResponseWriter {
 
     private final Http2ClientStream client;
-private final boolean isHeadRequest;
+    private final boolean isHeadRequest;
     private int status;
     private boolean ended;
 
-    Http2ResponseWriter(Http2ClientStream client, boolean isHeadRequest) { this.client = client; this.isHeadRequest = isHeadRequest;
+    Http2ResponseWriter(Http2ClientStream client, boolean isHeadRequest) {
+        this.client = client;
+        this.isHeadRequest = isHeadRequest;
     }
 
     @Override
@@ -58,7 +60,8 @@ private final boolean isHeadRequest;
     @Override
     public void writeHead(GatewayResponse response, ResponseHead upstreamHead) {
         status = response.status();
-        boolean noBody = isHeadRequest || GatewayResponse.isBodiless(status) || upstreamHead.length() == 0;
+        boolean noBody =
+                isHeadRequest || GatewayResponse.isBodiless(status) || upstreamHead.length() == 0;
         // A filter may have set a status that allows no body, so do not announce one.
         if (GatewayResponse.isBodiless(status)) {
             response.fields().remove("content-length");
@@ -92,7 +95,8 @@ private final boolean isHeadRequest;
     @Override
     public void writeLocal(DirectResponse response) {
         status = response.status();
-        boolean noBody = isHeadRequest || response.body().length == 0 || GatewayResponse.isBodiless(status);
+        boolean noBody =
+                isHeadRequest || response.body().length == 0 || GatewayResponse.isBodiless(status);
         writeHeadersFrame(status, response.fields(), noBody);
         if (!noBody) {
             ended = true;

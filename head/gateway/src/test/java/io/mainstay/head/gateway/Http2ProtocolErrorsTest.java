@@ -40,7 +40,7 @@ class Http2ProtocolErrorsTest {
     private Socket socket;
     private DataOutputStream out;
     private DataInputStream in;
-private int receivedBodyBytes;
+    private int receivedBodyBytes;
 
     @BeforeEach
     void open() throws IOException {
@@ -102,7 +102,7 @@ private int receivedBodyBytes;
             int flags = in.readUnsignedByte();
             int of = in.readInt();
             byte[] payload = in.readNBytes(length);
-receivedBodyBytes += type == DATA ? length : 0;
+            receivedBodyBytes += type == DATA ? length : 0;
             if (of == stream && type == RESET) {
                 return payload[3];
             }

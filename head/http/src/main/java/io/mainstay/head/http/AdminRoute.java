@@ -1,8 +1,9 @@
 package io.mainstay.head.http;
 
-import java.util.List;
 import io.mainstay.head.web.HttpRoute;
 import io.vertx.core.http.HttpMethod;
+
+import java.util.List;
 
 /// One admin API route: its method, path, required permission and handler.
 ///
@@ -18,7 +19,16 @@ record AdminRoute(HttpMethod method, String path, AdminPermission permission, Ro
     /// The resources that an open port serves anonymously although users exist, as path prefixes.
     /// All other routes then require a user, so a new route is protected by default.
     private static final List<String> ANONYMOUS_RESOURCES =
-            List.of("/metrics", "/api/v1/overview", "/api/v1/history", "/api/v1/openapi.yaml", "/api/v1/session", "/api/v1/access", "/api/v1/cluster", "/api/v1/registry", "/api/v1/gateway");
+            List.of(
+                    "/metrics",
+                    "/api/v1/overview",
+                    "/api/v1/history",
+                    "/api/v1/openapi.yaml",
+                    "/api/v1/session",
+                    "/api/v1/access",
+                    "/api/v1/cluster",
+                    "/api/v1/registry",
+                    "/api/v1/gateway");
 
     /// Returns whether the route requires authentication even on an open port once any user exists.
     boolean requiresUserIfAny() {

@@ -44,10 +44,13 @@ final class BackupCalls {
                                     "backup of the node",
                                     failure == null ? "done" : failure);
                             if (failure == null) {
-stream.end();
-} else if (!stream.hasStarted()) {
+                                stream.end();
+                            } else if (!stream.hasStarted()) {
                                 request.respondError(
-                                        503, "backup", String.valueOf(failure.getMessage()), ""); } else { stream.fail(); }
+                                        503, "backup", String.valueOf(failure.getMessage()), "");
+                            } else {
+                                stream.fail();
+                            }
                         }));
     }
 }

@@ -1,8 +1,5 @@
 package io.mainstay.head.http;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
-import java.util.NoSuchElementException;
 import io.mainstay.head.base.ClusterAdmin;
 import io.vertx.core.http.HttpMethod;
 
@@ -11,9 +8,12 @@ import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// `/api/v1/cluster`: shows the cluster and manages its membership, leaders, replicas, CA and
 /// upgrades.
@@ -84,7 +84,11 @@ final class ClusterCalls {
                         request ->
                                 withCluster(
                                         request,
-                                        status -> respondAudited(request, "rotation of the cluster CA", status::rotateCa))),
+                                        status ->
+                                                respondAudited(
+                                                        request,
+                                                        "rotation of the cluster CA",
+                                                        status::rotateCa))),
                 new AdminRoute(
                         HttpMethod.PUT,
                         NODE + "/drained",
@@ -143,18 +147,26 @@ final class ClusterCalls {
     private void drain(AdminRequest request, boolean drained) {
         withCluster(
                 request,
-                status -> respondAudited(request, (drained ? "drain of node " : "cancellation of the drain of node ")
-                                    + request.pathParam(0), () -> status.drain(request.pathParam(0), drained)));
+                status ->
+                        respondAudited(
+                                request,
+                                (drained ? "drain of node " : "cancellation of the drain of node ")
+                                        + request.pathParam(0),
+                                () -> status.drain(request.pathParam(0), drained)));
     }
 
     private void replace(AdminRequest request, boolean cancel) throws BadRequestException {
         boolean loseData = request.query("lose-data", "false").equals("true");
         withCluster(
                 request,
-                status -> respondAudited(request, (cancel
-                                            ? "cancellation of the replacement of node "
-                                            : "replacement of node ")
-                                    + request.pathParam(0), () -> status.replace(request.pathParam(0), cancel, loseData)));
+                status ->
+                        respondAudited(
+                                request,
+                                (cancel
+                                                ? "cancellation of the replacement of node "
+                                                : "replacement of node ")
+                                        + request.pathParam(0),
+                                () -> status.replace(request.pathParam(0), cancel, loseData)));
     }
 
     private void rebalance(AdminRequest request) {
@@ -169,9 +181,21 @@ final class ClusterCalls {
                     withCluster(
                             request,
                             status -> {
-                                if (dryRun) { respond(request, status.rebalance(
-                                                Duration.ofSeconds(seconds), byTurns, true)); } else { respondAudited(request, "rebalance of raft group leaders", () -> status.rebalance(
-                                                Duration.ofSeconds(seconds), byTurns, false)); }
+                                if (dryRun) {
+                                    respond(
+                                            request,
+                                            status.rebalance(
+                                                    Duration.ofSeconds(seconds), byTurns, true));
+                                } else {
+                                    respondAudited(
+                                            request,
+                                            "rebalance of raft group leaders",
+                                            () ->
+                                                    status.rebalance(
+                                                            Duration.ofSeconds(seconds),
+                                                            byTurns,
+                                                            false));
+                                }
                             });
                 });
     }
@@ -191,17 +215,25 @@ final class ClusterCalls {
                     body.rejectUnknownFields();
                     withCluster(
                             request,
-                            status -> respondAudited(request, "move of data replicas from node "
-                                                + from
-                                                + " to node "
-                                                + to, () -> status.moveReplicas(from, to)));
+                            status ->
+                                    respondAudited(
+                                            request,
+                                            "move of data replicas from node "
+                                                    + from
+                                                    + " to node "
+                                                    + to,
+                                            () -> status.moveReplicas(from, to)));
                 });
     }
 
     private void keepReplicas(AdminRequest request) {
         withCluster(
                 request,
-                status -> respondAudited(request, "keeping data replicas on node " + request.pathParam(0), () -> status.cancelReplicaMove(request.pathParam(0))));
+                status ->
+                        respondAudited(
+                                request,
+                                "keeping data replicas on node " + request.pathParam(0),
+                                () -> status.cancelReplicaMove(request.pathParam(0))));
     }
 
     private void finalizeUpgrade(AdminRequest request) {
@@ -213,7 +245,14 @@ final class ClusterCalls {
                     withCluster(
                             request,
                             status -> {
-                                if (dryRun) { respond(request, status.finalizeUpgrade(true)); } else { respondAudited(request, "finalization of the upgrade", () -> status.finalizeUpgrade(false)); }
+                                if (dryRun) {
+                                    respond(request, status.finalizeUpgrade(true));
+                                } else {
+                                    respondAudited(
+                                            request,
+                                            "finalization of the upgrade",
+                                            () -> status.finalizeUpgrade(false));
+                                }
                             });
                 });
     }
@@ -222,7 +261,11 @@ final class ClusterCalls {
         boolean loseData = request.query("lose-data", "false").equals("true");
         withCluster(
                 request,
-                status -> respondAudited(request, "removal of node " + request.pathParam(0), () -> status.remove(request.pathParam(0), loseData)));
+                status ->
+                        respondAudited(
+                                request,
+                                "removal of node " + request.pathParam(0),
+                                () -> status.remove(request.pathParam(0), loseData)));
     }
 
     private void invite(AdminRequest request) {
@@ -233,7 +276,11 @@ final class ClusterCalls {
                     body.rejectUnknownFields();
                     withCluster(
                             request,
-                            status -> respondAudited(request, "invitation of a node at " + address, () -> status.invite(address)));
+                            status ->
+                                    respondAudited(
+                                            request,
+                                            "invitation of a node at " + address,
+                                            () -> status.invite(address)));
                 });
     }
 
@@ -248,7 +295,10 @@ final class ClusterCalls {
 
     /// Starts a change and responds with its result. Audits both the request and the outcome,
     /// because the node may stop between them. The result is not logged: it may contain a token.
-    private static void respondAudited(AdminRequest request, String action, Supplier<CompletionStage<Map<String, Object>>> change) {
+    private static void respondAudited(
+            AdminRequest request,
+            String action,
+            Supplier<CompletionStage<Map<String, Object>>> change) {
         AdminAuditLog.log(request.principal(), action, "requested");
         CompletionStage<Map<String, Object>> result;
         try {
@@ -256,11 +306,22 @@ final class ClusterCalls {
         } catch (NoSuchElementException unknownNode) {
             result = CompletableFuture.failedFuture(unknownNode);
         }
-        respond(request, result.whenComplete((fields, failure) -> AdminAuditLog.log(request.principal(), action, failure == null ? "done" : "failed: " + unwrap(failure).getMessage())));
+        respond(
+                request,
+                result.whenComplete(
+                        (fields, failure) ->
+                                AdminAuditLog.log(
+                                        request.principal(),
+                                        action,
+                                        failure == null
+                                                ? "done"
+                                                : "failed: " + unwrap(failure).getMessage())));
     }
 
     private static Throwable unwrap(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        return failure instanceof CompletionException && failure.getCause() != null
+                ? failure.getCause()
+                : failure;
     }
 
     private static void respond(AdminRequest request, CompletionStage<Map<String, Object>> result) {

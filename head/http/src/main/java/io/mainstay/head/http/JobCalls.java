@@ -1,6 +1,5 @@
 package io.mainstay.head.http;
 
-import java.util.function.Consumer;
 import io.mainstay.transactions.api.JobOutcome;
 import io.mainstay.transactions.api.JobScheduler;
 import io.mainstay.transactions.api.ScheduledJob;
@@ -12,6 +11,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /// `/api/v1/jobs`: manages jobs, which call a service on a schedule.
 ///
@@ -91,17 +91,19 @@ record JobCalls(@Nullable JobScheduler jobs) {
 
     private static void remove(JobScheduler service, AdminRequest request) {
         String name = request.pathParam(0);
-service.remove(name, auditedResponder(request, "removal of job " + name));
+        service.remove(name, auditedResponder(request, "removal of job " + name));
     }
 
     /// Audits the request now, and returns a callback that audits the outcome and responds.
     private static Consumer<JobOutcome> auditedResponder(AdminRequest request, String action) {
         AdminAuditLog.log(request.principal(), action, "requested");
-        return request.onLoop(outcome -> {
-            // Omit the reason, which may quote a target URL with credentials.
-            AdminAuditLog.log(request.principal(), action, outcome.getClass().getSimpleName());
-            respond(request, outcome);
-        });
+        return request.onLoop(
+                outcome -> {
+                    // Omit the reason, which may quote a target URL with credentials.
+                    AdminAuditLog.log(
+                            request.principal(), action, outcome.getClass().getSimpleName());
+                    respond(request, outcome);
+                });
     }
 
     private static void respond(AdminRequest request, JobOutcome outcome) {

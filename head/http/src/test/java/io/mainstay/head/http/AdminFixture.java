@@ -1,9 +1,9 @@
 package io.mainstay.head.http;
 
-import io.mainstay.head.base.NodeBackup;
 import io.mainstay.access.service.AccessService;
 import io.mainstay.access.state.AccessMachine;
 import io.mainstay.head.base.AccessAuthenticator;
+import io.mainstay.head.base.NodeBackup;
 import io.mainstay.head.web.HttpEventLoops;
 import io.mainstay.head.web.PublicUrl;
 import io.mainstay.head.web.WebServerConfig;

@@ -1,13 +1,16 @@
 package io.mainstay.head.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mainstay.head.base.NodeBackup;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import org.jspecify.annotations.Nullable;
-import io.mainstay.head.base.NodeBackup;
 
 /// Tests that an HTTP client can distinguish a complete backup from a failed one.
 class BackupCallsTest {
@@ -15,14 +18,16 @@ class BackupCallsTest {
     private static final int STREAMED_BYTES = 600_000;
 
     private static NodeBackup writing(int bytes, @Nullable IOException failure) {
-        return (to, ended) -> Thread.startVirtualThread(() -> {
-            try {
-                to.write(new byte[bytes]);
-                ended.accept(failure);
-            } catch (IOException e) {
-                ended.accept(e);
-            }
-        });
+        return (to, ended) ->
+                Thread.startVirtualThread(
+                        () -> {
+                            try {
+                                to.write(new byte[bytes]);
+                                ended.accept(failure);
+                            } catch (IOException e) {
+                                ended.accept(e);
+                            }
+                        });
     }
 
     @Test

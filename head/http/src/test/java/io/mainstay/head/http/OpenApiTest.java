@@ -144,11 +144,26 @@ class OpenApiTest {
     void openPortServesOnlyListedResourcesAnonymouslyOnceUsersExist() throws Exception {
         api.createUsers();
         api.put("/access", "{\"open\":[\"http\"]}", AdminFixture.root());
-        List<String> open = List.of("livez", "readyz", "metrics", "overview", "history", "openapi.yaml", "session", "access", "cluster", "registry", "gateway");
+        List<String> open =
+                List.of(
+                        "livez",
+                        "readyz",
+                        "metrics",
+                        "overview",
+                        "history",
+                        "openapi.yaml",
+                        "session",
+                        "access",
+                        "cluster",
+                        "registry",
+                        "gateway");
         assertThat(anonymousResources()).containsExactlyInAnyOrderElementsOf(open);
 
         api.put("/access", "{\"open\":[\"zookeeper\"]}", AdminFixture.root());
-        assertThat(anonymousResources()).containsAll(open).contains("coordination", "commands").hasSize(open.size() + 2);
+        assertThat(anonymousResources())
+                .containsAll(open)
+                .contains("coordination", "commands")
+                .hasSize(open.size() + 2);
     }
 
     /// Calls every route without credentials. Returns the resources with a route that is served.
@@ -158,7 +173,12 @@ class OpenApiTest {
             String[] parts = call.split(" ");
             String path = parts[0].replaceAll("\\{[^}]*}", "x");
             String method = parts[1].toUpperCase(java.util.Locale.ROOT);
-            String status = api.raw(method + " " + path + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\n\r\n");
+            String status =
+                    api.raw(
+                            method
+                                    + " "
+                                    + path
+                                    + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\n\r\n");
             if (!status.contains(" 401 ")) {
                 resources.add(path.replaceFirst("^(/api/v1)?/([^/]+).*", "$2"));
             }

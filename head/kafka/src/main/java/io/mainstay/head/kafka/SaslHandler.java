@@ -221,7 +221,10 @@ final class SaslHandler {
     static String errorMessage(AuthResult verdict) {
         return switch (verdict) {
             case AuthResult.Unavailable _ -> "Credentials cannot be verified right now; try again";
-            case AuthResult.Granted(ClientPrincipal principal) -> KafkaRoleAuthorizer.canAuthenticate(principal) ? "User 'guest' can connect only from the node's own machine" : KafkaRoleAuthorizer.rejectionReason(principal);
+            case AuthResult.Granted(ClientPrincipal principal) ->
+                    KafkaRoleAuthorizer.canAuthenticate(principal)
+                            ? "User 'guest' can connect only from the node's own machine"
+                            : KafkaRoleAuthorizer.rejectionReason(principal);
             case AuthResult.Denied _, AuthResult.NeedsFullCheck _ -> INVALID_CREDENTIALS;
         };
     }

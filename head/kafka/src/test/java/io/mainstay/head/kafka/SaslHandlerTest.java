@@ -1,10 +1,12 @@
 package io.mainstay.head.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
+
+import io.mainstay.access.api.Role;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.ClientPrincipal;
-import io.mainstay.access.api.Role;
+
+import org.junit.jupiter.api.Test;
 
 class SaslHandlerTest {
 
@@ -14,6 +16,8 @@ class SaslHandlerTest {
 
     @Test
     void remoteGuestIsNotReportedAsUnauthorized() {
-        assertThat(rejection("guest", Role.ADMIN)).contains("guest").isNotEqualTo(rejection("ann", Role.CLIENT));
+        assertThat(rejection("guest", Role.ADMIN))
+                .contains("guest")
+                .isNotEqualTo(rejection("ann", Role.CLIENT));
     }
 }

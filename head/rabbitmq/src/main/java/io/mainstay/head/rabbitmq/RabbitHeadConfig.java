@@ -1,9 +1,9 @@
 package io.mainstay.head.rabbitmq;
 
-import java.util.concurrent.CompletionStage;
 import io.mainstay.head.base.ClusterAdmin.StopCheck;
 import io.mainstay.head.web.WebServerConfig;
 
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /// The limits of the management API listener and the node details that it reports.
@@ -31,4 +31,5 @@ public record RabbitHeadConfig(
         int maxMessageBytes,
         long consumerTimeoutMs,
         Supplier<String> alarm,
-        Supplier<RabbitNodeInfo> nodeInfo, Supplier<CompletionStage<StopCheck>> stopCheck) {}
+        Supplier<RabbitNodeInfo> nodeInfo,
+        Supplier<CompletionStage<StopCheck>> stopCheck) {}

@@ -1,8 +1,8 @@
 package io.mainstay.head.rabbitmq;
 
-import io.mainstay.head.base.ClusterAdmin;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.head.base.BrokerDefinitions;
+import io.mainstay.head.base.ClusterAdmin;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
@@ -89,7 +89,8 @@ public final class RabbitHeadFactory implements HeadFactory {
                 context.settings().intValue("amqp.message-max-bytes"),
                 context.settings().intValue("amqp.consumer-timeout-ms"),
                 context.services().get(PublishAlarm.class)::activeReason,
-                () -> nodeInfo(context, startedMs), () -> context.services().get(ClusterAdmin.class).checkLocalNodeSafeToStop());
+                () -> nodeInfo(context, startedMs),
+                () -> context.services().get(ClusterAdmin.class).checkLocalNodeSafeToStop());
     }
 
     private static RabbitNodeInfo nodeInfo(HeadContext context, long startedMs) {

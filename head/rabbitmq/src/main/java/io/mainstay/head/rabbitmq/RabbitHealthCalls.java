@@ -99,7 +99,9 @@ final class RabbitHealthCalls {
                         RequiredUserTag.MANAGEMENT,
                         RabbitHealthCalls::checkConnectionLimit),
                 ManagementRoute.get(
-                        CHECKS + "node-is-quorum-critical", RequiredUserTag.MANAGEMENT, RabbitHealthCalls::checkQuorumCritical),
+                        CHECKS + "node-is-quorum-critical",
+                        RequiredUserTag.MANAGEMENT,
+                        RabbitHealthCalls::checkQuorumCritical),
                 ManagementRoute.get(
                         CHECKS + "node-is-mirror-sync-critical",
                         RequiredUserTag.MANAGEMENT,
@@ -302,20 +304,24 @@ final class RabbitHealthCalls {
     /// Fails if a raft group would lose its quorum without this node. As in RabbitMQ, a single node
     /// passes.
     private static void checkQuorumCritical(RabbitRequest request) {
-        request.await(request.services().config().stopCheck().get().toCompletableFuture(), check -> {
-            if (check.isOnlyNode()) {
-                Map<String, Object> fields = ok();
-                fields.put("reason", "single node cluster");
-                request.respond(200, fields);
-            } else if (check.isSafe()) {
-                request.respond(200, ok());
-            } else {
-                Map<String, Object> fields = failed("Is this node safe to stop? " + check.message());
-                // RabbitMQ lists the affected queues here; the check covers whole raft groups.
-                fields.put("queues", List.of());
-                request.respond(503, fields);
-            }
-        });
+        request.await(
+                request.services().config().stopCheck().get().toCompletableFuture(),
+                check -> {
+                    if (check.isOnlyNode()) {
+                        Map<String, Object> fields = ok();
+                        fields.put("reason", "single node cluster");
+                        request.respond(200, fields);
+                    } else if (check.isSafe()) {
+                        request.respond(200, ok());
+                    } else {
+                        Map<String, Object> fields =
+                                failed("Is this node safe to stop? " + check.message());
+                        // RabbitMQ lists the affected queues here; the check covers whole raft
+                        // groups.
+                        fields.put("queues", List.of());
+                        request.respond(503, fields);
+                    }
+                });
     }
 
     /// Always passes, because there are no mirrored queues.

@@ -206,14 +206,21 @@ final class RabbitPermissionCalls {
                 body -> {
                     requireUserAndVhost(request, user, vhost);
                     boolean isNew = userTopicPermissions(request).isEmpty();
-String exchange = body.requiredString("exchange");
+                    String exchange = body.requiredString("exchange");
                     request.changeTopology(
                             new TopologyChange.PutTopicPermission(
                                     user,
-                                    vhost, exchange,
+                                    vhost,
+                                    exchange,
                                     parsePattern(body, "write"),
                                     parsePattern(body, "read")),
-                            done -> { RabbitAuditLog.log(request.caller(), describeTopicPermission(request, exchange), "done"); request.respondEmpty(isNew ? 201 : 204); });
+                            done -> {
+                                RabbitAuditLog.log(
+                                        request.caller(),
+                                        describeTopicPermission(request, exchange),
+                                        "done");
+                                request.respondEmpty(isNew ? 201 : 204);
+                            });
                 });
     }
 
@@ -224,11 +231,21 @@ String exchange = body.requiredString("exchange");
                         request.pathParam("user"),
                         request.pathParam(ManagementRoute.VHOST),
                         exchange),
-                done -> { RabbitAuditLog.log(request.caller(), "removal of " + describeTopicPermission(request, exchange), "done"); request.respondEmpty(204); });
+                done -> {
+                    RabbitAuditLog.log(
+                            request.caller(),
+                            "removal of " + describeTopicPermission(request, exchange),
+                            "done");
+                    request.respondEmpty(204);
+                });
     }
 
     /// @param exchange empty for the default exchange, or in a deletion for all exchanges
     private static String describeTopicPermission(RabbitRequest request, String exchange) {
-        return "topic permissions of %s in %s%s".formatted(request.pathParam("user"), request.pathParam(ManagementRoute.VHOST), exchange.isEmpty() ? "" : " for exchange " + exchange);
+        return "topic permissions of %s in %s%s"
+                .formatted(
+                        request.pathParam("user"),
+                        request.pathParam(ManagementRoute.VHOST),
+                        exchange.isEmpty() ? "" : " for exchange " + exchange);
     }
 }

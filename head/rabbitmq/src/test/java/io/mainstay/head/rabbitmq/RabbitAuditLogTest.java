@@ -1,14 +1,17 @@
 package io.mainstay.head.rabbitmq;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
+
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import java.nio.file.Path;
+
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
+
+import java.nio.file.Path;
 
 class RabbitAuditLogTest {
 
@@ -28,6 +31,9 @@ class RabbitAuditLogTest {
             logger.setLevel(null);
             logger.detachAppender(audit);
         }
-        assertThat(audit.list).extracting(ILoggingEvent::getFormattedMessage).filteredOn(line -> line.contains("topic permissions of guest")).hasSize(2);
+        assertThat(audit.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .filteredOn(line -> line.contains("topic permissions of guest"))
+                .hasSize(2);
     }
 }

@@ -1,10 +1,9 @@
 package io.mainstay.head.rabbitmq;
 
-import java.util.concurrent.CompletableFuture;
-import io.mainstay.head.base.ClusterAdmin.StopCheck;
 import io.mainstay.access.service.AccessService;
 import io.mainstay.access.state.AccessMachine;
 import io.mainstay.head.base.AccessAuthenticator;
+import io.mainstay.head.base.ClusterAdmin.StopCheck;
 import io.mainstay.head.base.ProcessStats;
 import io.mainstay.head.rabbitmq.RabbitNodeInfo.Listener;
 import io.mainstay.head.web.HttpEventLoops;
@@ -45,6 +44,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -61,7 +61,7 @@ final class RabbitFixture implements AutoCloseable {
     final AccessService access;
     final MessagingService messaging;
     volatile boolean diskAlarm;
-volatile StopCheck stopCheck = new StopCheck(true, false, "the only node");
+    volatile StopCheck stopCheck = new StopCheck(true, false, "the only node");
 
     /// The reason why publishers are blocked.
     volatile String alarm = "";
@@ -134,7 +134,8 @@ volatile StopCheck stopCheck = new StopCheck(true, false, "the only node");
                         1 << 20,
                         1_800_000,
                         () -> alarm,
-                        this::nodeInfo, () -> CompletableFuture.completedFuture(stopCheck));
+                        this::nodeInfo,
+                        () -> CompletableFuture.completedFuture(stopCheck));
         MessagingTotals totals = new MessagingTotals(messaging, platform.clock());
         AccessAuthenticator authenticator = new AccessAuthenticator(access, false);
         head =

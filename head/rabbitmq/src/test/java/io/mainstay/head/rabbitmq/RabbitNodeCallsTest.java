@@ -1,8 +1,8 @@
 package io.mainstay.head.rabbitmq;
 
-import io.mainstay.head.base.ClusterAdmin.StopCheck;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.head.base.ClusterAdmin.StopCheck;
 import io.mainstay.head.rabbitmq.RabbitFixture.Response;
 
 import org.junit.jupiter.api.AfterEach;

@@ -113,8 +113,11 @@ final class SeataCalls {
     }
 
     private void handleMerged(List<SeataRequest> all, SeataClient client, Consumer<byte[]> done) {
-        if (all.isEmpty()) { done.accept(SeataResponses.merged(List.of())); return; }
-byte[][] responses = new byte[all.size()][];
+        if (all.isEmpty()) {
+            done.accept(SeataResponses.merged(List.of()));
+            return;
+        }
+        byte[][] responses = new byte[all.size()][];
         AtomicInteger remaining = new AtomicInteger(all.size());
         for (int i = 0; i < responses.length; i++) {
             int index = i;

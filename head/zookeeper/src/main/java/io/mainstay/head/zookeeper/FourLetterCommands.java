@@ -1,6 +1,5 @@
 package io.mainstay.head.zookeeper;
 
-import java.util.Locale;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.SessionView;
 import io.mainstay.coordination.tree.ZnodeTree;
@@ -8,6 +7,7 @@ import io.mainstay.head.zookeeper.wire.OpCode;
 
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -82,7 +82,9 @@ final class FourLetterCommands {
     private String server() {
         ZnodeTree tree = coordination.tree();
         ZooKeeperConnectionStats traffic = clients.totalStats();
-        return String.format(Locale.ROOT, """
+        return String.format(
+                Locale.ROOT,
+                """
                 Latency min/avg/max: %d/%.4f/%d
                 Received: %d
                 Sent: %d
@@ -91,17 +93,17 @@ final class FourLetterCommands {
                 Zxid: 0x%x
                 Mode: %s
                 Node count: %d
-                """, 
-                        traffic.minLatencyMs(),
-                        traffic.avgLatencyMs(),
-                        traffic.maxLatencyMs(),
-                        traffic.received(),
-                        traffic.sentFrames(),
-                        clients.count(),
-                        traffic.outstanding(),
-                        tree.zxid(),
-                        serverStats.state(),
-                        tree.count());
+                """,
+                traffic.minLatencyMs(),
+                traffic.avgLatencyMs(),
+                traffic.maxLatencyMs(),
+                traffic.received(),
+                traffic.sentFrames(),
+                clients.count(),
+                traffic.outstanding(),
+                tree.zxid(),
+                serverStats.state(),
+                tree.count());
     }
 
     private String connections(boolean detailed) {

@@ -1,6 +1,5 @@
 package io.mainstay.head.zookeeper;
 
-import java.util.Locale;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.coordination.api.Coordination;
@@ -18,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.Map;
 
 /// Tests a partitioned node, on which calls that need a leader never complete.
@@ -113,7 +113,9 @@ class ReadOnlyModeTest {
     @Test
     void serverStatsDoNotDependOnTheLocale() {
         serving = true;
-        FourLetterCommands commands = new FourLetterCommands(new ZooKeeperServerStats(coordination, clients, "", Map.of(), Map::of));
+        FourLetterCommands commands =
+                new FourLetterCommands(
+                        new ZooKeeperServerStats(coordination, clients, "", Map.of(), Map::of));
         Locale before = Locale.getDefault(Locale.Category.FORMAT);
         Locale.setDefault(Locale.Category.FORMAT, Locale.GERMANY);
         try {

@@ -50,20 +50,24 @@ public final class DelayedExchangeManager {
 
     /// Retries until it succeeds, because the state machine drops messages for an unknown exchange.
     private void open(LeaderDelayedExchange exchange) {
-        context.proposeControl(new QueueCommand.OpenDelayed(exchange.view().id()), outcome -> {
-            if (!(outcome instanceof ProposalOutcome.Applied)) {
-                context.submit(() -> retryOpen(exchange));
-            }
-        });
+        context.proposeControl(
+                new QueueCommand.OpenDelayed(exchange.view().id()),
+                outcome -> {
+                    if (!(outcome instanceof ProposalOutcome.Applied)) {
+                        context.submit(() -> retryOpen(exchange));
+                    }
+                });
     }
 
     private void retryOpen(LeaderDelayedExchange exchange) {
-        context.runAt(context.nowMs() + LeaderDelayedExchange.RETRY_BACKOFF_MS, () -> {
-            // Otherwise it was deleted, or the next leader opens it.
-            if (exchanges.get(exchange.view().id()) == exchange) {
-                open(exchange);
-            }
-        });
+        context.runAt(
+                context.nowMs() + LeaderDelayedExchange.RETRY_BACKOFF_MS,
+                () -> {
+                    // Otherwise it was deleted, or the next leader opens it.
+                    if (exchanges.get(exchange.view().id()) == exchange) {
+                        open(exchange);
+                    }
+                });
     }
 
     /// Proposes to delete state whose exchange no longer exists. Such state remains if the node
