@@ -118,7 +118,7 @@ class SpareNodeTest {
                 runCli(two, with(move, "--no-wait"));
                 awaitHalfWay(two);
                 four.kill();
-                awaitMoving(two, "Itisaway:theymoveonwhenitisback.");
+                awaitMoving(two, "Thetargetisunreachable:themoveresumeswhenitisback.");
                 assertThat(runCli(two, "cluster", "status").out())
                         .contains("mainstay cluster move-replicas one --undo");
                 four.restart();
@@ -136,7 +136,7 @@ class SpareNodeTest {
 
     /// Waits until the fourth node has some, but not all, of the replicas.
     private static void awaitHalfWay(NodeProcess asked) {
-        awaitMoving(asked, "movetofour,whichhasthoseof[1-7]of8raftgroups");
+        awaitMoving(asked, "movingtofour,whichhas[1-7]of8raftgroups");
     }
 
     private static void awaitMoving(NodeProcess asked, String pattern) {

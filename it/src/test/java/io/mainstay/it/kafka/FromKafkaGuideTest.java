@@ -154,7 +154,7 @@ class FromKafkaGuideTest {
     }
 
     private JavaProcess mirrorMaker(String before, String after) throws IOException {
-        Path root = ExamplePaths.kafkaConnect().toAbsolutePath().resolve("../../..").normalize();
+        Path root = Path.of(System.getProperty("mainstay.root", ".."));
         String guide = Files.readString(root.resolve("docs/guides/from-kafka.md"));
         int begin = guide.indexOf("```properties") + "```properties".length();
         Path file = directory.resolve("mm2.properties");
