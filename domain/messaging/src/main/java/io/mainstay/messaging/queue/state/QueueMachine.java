@@ -28,11 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 
@@ -47,25 +44,25 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     /// The number of queues that one call of [#shrinkSome] visits.
     private static final int QUEUES_PER_SHRINK = 16;
 
-    private final TreeMap<Long, QueueState> queues = new TreeMap<>();
-    private final Map<Long, QueueState> changed = new LinkedHashMap<>();
-    private final Set<Long> deleted = new LinkedHashSet<>();
-    private final TreeMap<Long, DelayedExchangeState> delayedExchanges = new TreeMap<>();
-    private final Map<Long, DelayedExchangeState> changedExchanges = new LinkedHashMap<>();
+    static final Applied<PublishReply> STORED = Applied.of(PublishReply.STORED);
+    static final Applied<PublishReply> REJECTED = Applied.of(PublishReply.REJECTED);
+    private static final Applied<PublishReply> INCOMPLETE = Applied.of(PublishReply.INCOMPLETE);
 
-    /// Not replicated state: kept for the listener until the next [#publish(long)].
-    private final List<RejectedMessage> rejected = new ArrayList<>();
+    private final TreeMap<Long, QueueState> queues = new TreeMap<>();
+    private final TreeMap<Long, DelayedExchangeState> delayedExchanges = new TreeMap<>();
+
+    private final QueueChangeTracker changes = new QueueChangeTracker();
 
     /// The last queue that [#shrinkSome] visited.
     private long lastShrunkQueue = Long.MIN_VALUE;
-
-    private boolean restored;
-    private @Nullable QueueStateListener listener;
 
     private final ChunkedBodyIndex chunkedBodies = new ChunkedBodyIndex();
     private final HeldCommands held = new HeldCommands();
     private final PublishDeduplicator publishDeduplicator = new PublishDeduplicator();
     private final ProposalDeduplicator proposalDeduplicator = new ProposalDeduplicator();
+    private final PublishApplier publishes =
+            new PublishApplier(
+                    queues, delayedExchanges, chunkedBodies, publishDeduplicator, changes);
     private final BlockStore store;
     private final QueueMemory memory;
     private final Timers.Sizing delayedShape;
@@ -96,7 +93,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
 
     /// Call on the apply thread, or before the group starts.
     public void setListener(QueueStateListener target) {
-        listener = target;
+        changes.setListener(target);
     }
 
     /// Sets the function that names a queue in error messages; any thread may invoke it. Call
@@ -234,13 +231,13 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
 
     private Applied<PublishReply> apply(long timeMs, QueueCommand command) {
         return switch (command) {
-            case Publish publish -> publish(timeMs, publish, null);
+            case Publish publish -> publishes.publish(timeMs, publish, null);
             case Chunk(long process, long upload, long address, int bytes) -> {
                 chunkedBodies.addChunk(timeMs, process, upload, address, bytes);
                 yield STORED;
             }
-            case PublishChunked publish -> publishChunked(timeMs, publish, null);
-            case Once once -> publishOnce(timeMs, once);
+            case PublishChunked publish -> publishes.publishChunked(timeMs, publish, null);
+            case Once once -> publishes.publishOnce(timeMs, once);
             case Settle(long queue, long[] ranges) -> settle(queue, ranges);
             case Return(long queue, long[] sequences) -> countReturns(queue, sequences);
             case Reserve(long queue, long upTo) -> reserve(queue, upTo);
@@ -261,101 +258,6 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         };
     }
 
-    private static final Applied<PublishReply> STORED = Applied.of(PublishReply.STORED);
-    private static final Applied<PublishReply> REJECTED = Applied.of(PublishReply.REJECTED);
-
-    private static final Applied<PublishReply> INCOMPLETE = Applied.of(PublishReply.INCOMPLETE);
-
-    private static final long[] NO_CHUNKS = new long[0];
-
-    private Applied<PublishReply> publishOnce(long timeMs, Once once) {
-        return switch (once.publish()) {
-            case Publish publish -> publish(timeMs, publish, once);
-            case PublishChunked publish -> publishChunked(timeMs, publish, once);
-            default ->
-                    throw new IllegalArgumentException(
-                            "A Once command must wrap a publish command: " + once.publish());
-        };
-    }
-
-    private Applied<PublishReply> publish(long timeMs, Publish publish, @Nullable Once once) {
-        return publish(timeMs, publish, once, NO_CHUNKS) >= 0 ? STORED : REJECTED;
-    }
-
-    /// Returns the number `n` of queues that stored the message, or `-n - 1` if any queue rejected
-    /// it.
-    ///
-    /// @param once the publisher and sequence of an idempotent publish, otherwise `null`
-    private int publish(long timeMs, Publish publish, @Nullable Once once, long[] chunks) {
-        boolean allStored = true;
-        int stored = 0;
-        long[] targets = publish.targets();
-        long expiresMs = publish.ttlMs() < 0 ? -1 : timeMs + publish.ttlMs();
-        QueueEntry entry =
-                new QueueEntry(
-                        publish.address(), publish.bytes(), publish.bodyBytes(), timeMs, expiresMs);
-        for (int i = 0; i < targets.length; i += 2) {
-            QueueState queue = queues.get(targets[i]);
-            if (once != null
-                    && publishDeduplicator.has(targets[i], once.publisher(), once.sequence())) {
-                countDuplicate(targets[i]);
-                continue;
-            }
-            if (queue == null) {
-                stored += addDelayed(targets[i], publish, once, timeMs);
-                continue;
-            }
-            if (queue.wouldReject(publish.bodyBytes())) {
-                allStored = false;
-                if (listener != null) {
-                    rejected.add(new RejectedMessage(queue.id, entry, chunks));
-                }
-            } else {
-                queue.add((int) targets[i + 1], entry);
-                changed.put(queue.id, queue);
-                recordSequence(queue.id, once, timeMs);
-                stored++;
-            }
-        }
-        return allStored ? stored : -stored - 1;
-    }
-
-    /// Records that the queue has the message, so that a retry is detected as a duplicate.
-    private void recordSequence(long queue, @Nullable Once once, long timeMs) {
-        if (once != null) {
-            publishDeduplicator.add(queue, once.publisher(), once.sequence(), timeMs);
-        }
-    }
-
-    private void countDuplicate(long id) {
-        QueueState queue = queues.get(id);
-        if (queue != null) {
-            queue.duplicates++;
-            changed.put(id, queue);
-        }
-        DelayedExchangeState delayed = delayedExchanges.get(id);
-        if (delayed != null) {
-            delayed.duplicates++;
-            changedExchanges.put(id, delayed);
-        }
-    }
-
-    /// Returns 1 if a delayed exchange with this id stored the message, otherwise 0.
-    private int addDelayed(long id, Publish publish, @Nullable Once once, long timeMs) {
-        DelayedExchangeState delayed = delayedExchanges.get(id);
-        if (delayed == null) {
-            return 0;
-        }
-        long dueMs = timeMs + Math.max(0, publish.ttlMs());
-        // A delay can be as large as Long.MAX_VALUE, so saturate on overflow.
-        dueMs = dueMs < timeMs ? Long.MAX_VALUE : dueMs;
-        delayed.add(
-                new DelayedMessage(dueMs, publish.address(), publish.bytes(), publish.bodyBytes()));
-        changedExchanges.put(id, delayed);
-        recordSequence(id, once, timeMs);
-        return 1;
-    }
-
     private Applied<PublishReply> openDelayed(long id) {
         DelayedExchangeState delayed =
                 delayedExchanges.computeIfAbsent(
@@ -363,7 +265,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
                         i ->
                                 new DelayedExchangeState(
                                         i, delayedShape, blockStoreOf(i), chunkedBodies));
-        changedExchanges.put(id, delayed);
+        changes.onExchangeChanged(id, delayed);
         return STORED;
     }
 
@@ -373,33 +275,9 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
             for (int i = 0; i < keys.length; i += 2) {
                 delayed.settle(keys[i], keys[i + 1]);
             }
-            changedExchanges.put(id, delayed);
+            changes.onExchangeChanged(id, delayed);
         }
         return STORED;
-    }
-
-    private Applied<PublishReply> publishChunked(
-            long timeMs, PublishChunked publish, @Nullable Once once) {
-        long[] chunks = chunkedBodies.complete(publish.part(), publish.upload(), publish.chunks());
-        if (chunks == null) {
-            return REJECTED;
-        }
-        int stored =
-                publish(
-                        timeMs,
-                        new Publish(
-                                publish.address(),
-                                publish.bytes(),
-                                publish.bodyBytes(),
-                                publish.ttlMs(),
-                                publish.targets()),
-                        once,
-                        chunks);
-        int queuesWithIt = stored >= 0 ? stored : -stored - 1;
-        if (queuesWithIt > 0) {
-            chunkedBodies.put(publish.address(), queuesWithIt, chunks);
-        }
-        return stored >= 0 ? STORED : REJECTED;
     }
 
     private Applied<PublishReply> commit(long timeMs, CommitHeld commit) {
@@ -434,7 +312,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
             for (int i = 0; i < ranges.length; i += 2) {
                 queue.settle(ranges[i], ranges[i + 1]);
             }
-            changed.put(id, queue);
+            changes.onQueueChanged(id, queue);
         }
         return STORED;
     }
@@ -443,7 +321,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         QueueState queue = queues.get(id);
         if (queue != null) {
             queue.truncate(upTo);
-            changed.put(id, queue);
+            changes.onQueueChanged(id, queue);
         }
         return STORED;
     }
@@ -467,7 +345,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         if (queue != null) {
             PriorityLevel level = queue.levelOf(upTo);
             level.reserved = Math.max(level.reserved, MessageSequence.number(upTo));
-            changed.put(id, queue);
+            changes.onQueueChanged(id, queue);
         }
         return STORED;
     }
@@ -483,7 +361,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
             queue.rejectLength = rejectLength;
             queue.rejectBytes = rejectBytes;
         }
-        changed.put(id, queue);
+        changes.onQueueChanged(id, queue);
         return STORED;
     }
 
@@ -491,13 +369,12 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         QueueState queue = queues.remove(id);
         if (queue != null) {
             queue.levels.values().forEach(PriorityLevel::drop);
-            changed.remove(id);
-            deleted.add(id);
+            changes.onQueueDeleted(id);
         }
         DelayedExchangeState delayed = delayedExchanges.remove(id);
         if (delayed != null) {
             delayed.drop();
-            changedExchanges.remove(id);
+            changes.onExchangeDeleted(id);
         }
         publishDeduplicator.removeQueue(id);
         return STORED;
@@ -521,23 +398,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     @Override
     public void publish(long appliedOffset) {
         shrinkSome();
-        QueueStateListener target = listener;
-        if (target != null && restored) {
-            target.onRestored(queues.values());
-        } else if (target != null
-                && (!changed.isEmpty()
-                        || !changedExchanges.isEmpty()
-                        || !deleted.isEmpty()
-                        || !rejected.isEmpty())) {
-            target.onDelayedExchangesChanged(changedExchanges.values());
-            target.onPublishesRejected(rejected);
-            target.onApplied(changed.values(), deleted);
-        }
-        restored = false;
-        rejected.clear();
-        changed.clear();
-        changedExchanges.clear();
-        deleted.clear();
+        changes.notifyListener(queues);
     }
 
     @Override
@@ -591,11 +452,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
         }
         delayedExchanges.values().forEach(delayed -> delayed.forEachHandle(handles::add));
         store.onRestored(handles);
-        rejected.clear();
-        changed.clear();
-        changedExchanges.clear();
-        deleted.clear();
-        restored = true;
+        changes.onRestored();
     }
 
     @Override

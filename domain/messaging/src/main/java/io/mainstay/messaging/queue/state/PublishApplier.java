@@ -1,0 +1,147 @@
+package io.mainstay.messaging.queue.state;
+
+import io.mainstay.kernel.group.StateMachine.Applied;
+import io.mainstay.messaging.queue.command.QueueCommand.Once;
+import io.mainstay.messaging.queue.command.QueueCommand.Publish;
+import io.mainstay.messaging.queue.command.QueueCommand.PublishChunked;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+
+/// Applies the publish commands of a [QueueMachine]: adds a message to each target queue or delayed
+/// exchange, unless the target is full or has the message already. Apply thread only.
+final class PublishApplier {
+
+    private static final long[] NO_CHUNKS = new long[0];
+
+    private final Map<Long, QueueState> queues;
+    private final Map<Long, DelayedExchangeState> delayedExchanges;
+    private final ChunkedBodyIndex chunkedBodies;
+    private final PublishDeduplicator publishDeduplicator;
+    private final QueueChangeTracker changes;
+
+    PublishApplier(
+            Map<Long, QueueState> queues,
+            Map<Long, DelayedExchangeState> delayedExchanges,
+            ChunkedBodyIndex chunkedBodies,
+            PublishDeduplicator publishDeduplicator,
+            QueueChangeTracker changes) {
+        this.queues = queues;
+        this.delayedExchanges = delayedExchanges;
+        this.chunkedBodies = chunkedBodies;
+        this.publishDeduplicator = publishDeduplicator;
+        this.changes = changes;
+    }
+
+    Applied<PublishReply> publish(long timeMs, Publish publish, @Nullable Once once) {
+        return publish(timeMs, publish, once, NO_CHUNKS) >= 0
+                ? QueueMachine.STORED
+                : QueueMachine.REJECTED;
+    }
+
+    Applied<PublishReply> publishOnce(long timeMs, Once once) {
+        return switch (once.publish()) {
+            case Publish publish -> publish(timeMs, publish, once);
+            case PublishChunked publish -> publishChunked(timeMs, publish, once);
+            default ->
+                    throw new IllegalArgumentException(
+                            "A Once command must wrap a publish command: " + once.publish());
+        };
+    }
+
+    Applied<PublishReply> publishChunked(long timeMs, PublishChunked publish, @Nullable Once once) {
+        long[] chunks = chunkedBodies.complete(publish.part(), publish.upload(), publish.chunks());
+        if (chunks == null) {
+            return QueueMachine.REJECTED;
+        }
+        int stored =
+                publish(
+                        timeMs,
+                        new Publish(
+                                publish.address(),
+                                publish.bytes(),
+                                publish.bodyBytes(),
+                                publish.ttlMs(),
+                                publish.targets()),
+                        once,
+                        chunks);
+        int queuesWithIt = stored >= 0 ? stored : -stored - 1;
+        if (queuesWithIt > 0) {
+            chunkedBodies.put(publish.address(), queuesWithIt, chunks);
+        }
+        return stored >= 0 ? QueueMachine.STORED : QueueMachine.REJECTED;
+    }
+
+    /// Returns the number `n` of queues that stored the message, or `-n - 1` if any queue rejected
+    /// it.
+    ///
+    /// @param once the publisher and sequence of an idempotent publish, otherwise `null`
+    private int publish(long timeMs, Publish publish, @Nullable Once once, long[] chunks) {
+        boolean allStored = true;
+        int stored = 0;
+        long[] targets = publish.targets();
+        long expiresMs = publish.ttlMs() < 0 ? -1 : timeMs + publish.ttlMs();
+        QueueEntry entry =
+                new QueueEntry(
+                        publish.address(), publish.bytes(), publish.bodyBytes(), timeMs, expiresMs);
+        for (int i = 0; i < targets.length; i += 2) {
+            QueueState queue = queues.get(targets[i]);
+            if (once != null
+                    && publishDeduplicator.has(targets[i], once.publisher(), once.sequence())) {
+                countDuplicate(targets[i]);
+                continue;
+            }
+            if (queue == null) {
+                stored += addDelayed(targets[i], publish, once, timeMs);
+                continue;
+            }
+            if (queue.wouldReject(publish.bodyBytes())) {
+                allStored = false;
+                changes.onRejected(queue.id, entry, chunks);
+            } else {
+                queue.add((int) targets[i + 1], entry);
+                changes.onQueueChanged(queue.id, queue);
+                recordSequence(queue.id, once, timeMs);
+                stored++;
+            }
+        }
+        return allStored ? stored : -stored - 1;
+    }
+
+    /// Records that the queue has the message, so that a retry is detected as a duplicate.
+    private void recordSequence(long queue, @Nullable Once once, long timeMs) {
+        if (once != null) {
+            publishDeduplicator.add(queue, once.publisher(), once.sequence(), timeMs);
+        }
+    }
+
+    private void countDuplicate(long id) {
+        QueueState queue = queues.get(id);
+        if (queue != null) {
+            queue.duplicates++;
+            changes.onQueueChanged(id, queue);
+        }
+        DelayedExchangeState delayed = delayedExchanges.get(id);
+        if (delayed != null) {
+            delayed.duplicates++;
+            changes.onExchangeChanged(id, delayed);
+        }
+    }
+
+    /// Returns 1 if a delayed exchange with this id stored the message, otherwise 0.
+    private int addDelayed(long id, Publish publish, @Nullable Once once, long timeMs) {
+        DelayedExchangeState delayed = delayedExchanges.get(id);
+        if (delayed == null) {
+            return 0;
+        }
+        long dueMs = timeMs + Math.max(0, publish.ttlMs());
+        // A delay can be as large as Long.MAX_VALUE, so saturate on overflow.
+        dueMs = dueMs < timeMs ? Long.MAX_VALUE : dueMs;
+        delayed.add(
+                new DelayedMessage(dueMs, publish.address(), publish.bytes(), publish.bodyBytes()));
+        changes.onExchangeChanged(id, delayed);
+        recordSequence(id, once, timeMs);
+        return 1;
+    }
+}
