@@ -28,7 +28,7 @@ record LocalQueueProvider(
 
     @Override
     public boolean knowsQueues(int group, long newestQueue, long since) {
-        return newestQueue <= hosted.get(group).dispatcher().newestQueue()
+        return newestQueue <= hosted.get(group).dispatcher().queues().newestQueue()
                 || since <= topologyNotifier.revision();
     }
 

@@ -68,7 +68,8 @@ final class TopologyChangeNotifier implements TopologyMachine.Watcher {
         diffs = queueTracker.update(next);
         traffic.add(TrafficCounters.Counter.QUEUES_CREATED, queueTracker.createdCount() - created);
         traffic.add(TrafficCounters.Counter.QUEUES_DELETED, queueTracker.deletedCount() - deleted);
-        forEachHostedGroup((dispatcher, diff) -> dispatcher.onQueuesDeclared(diff.changed()));
+        forEachHostedGroup(
+                (dispatcher, diff) -> dispatcher.queues().onQueuesDeclared(diff.changed()));
     }
 
     @Override
@@ -81,7 +82,7 @@ final class TopologyChangeNotifier implements TopologyMachine.Watcher {
                 });
         forEachHostedGroup(
                 (dispatcher, diff) ->
-                        dispatcher.onTopologyChanged(diff.changed(), diff.deletedIds()));
+                        dispatcher.queues().onTopologyChanged(diff.changed(), diff.deletedIds()));
         diffs = Map.of();
         revision = now.revision();
         ClusterWideTopology target = clusterTopology;

@@ -166,17 +166,17 @@ final class RemoteMessagingFixture implements QueueGroupAccess, AutoCloseable {
 
     @Override
     public ThrottledQueues throttledQueues() {
-        return leaderMessaging.throttledQueues();
+        return leaderMessaging.groupAccess().throttledQueues();
     }
 
     @Override
     public long monotonicMs() {
-        return leaderMessaging.monotonicMs();
+        return leaderMessaging.groupAccess().monotonicMs();
     }
 
     @Override
     public void deleteQueue(QueueView queue, Consumer<TopologyOutcome> done) {
-        leaderMessaging.deleteQueue(queue, done);
+        leaderMessaging.groupAccess().deleteQueue(queue, done);
     }
 
     @Override

@@ -141,7 +141,7 @@ final class DeadLetterPublisher {
         inFlight++;
         Set<QueueView> targets = new LinkedHashSet<>();
         RepublishedMessage deadLetter = buildDeadLetter(item, message, targets);
-        MessageSpanFactory traces = dispatcher.traces();
+        MessageSpanFactory traces = dispatcher.context().tracer();
         MessageSpan span =
                 traces == null
                         ? null
@@ -242,7 +242,7 @@ final class DeadLetterPublisher {
     }
 
     private void route(String name, List<String> keys, FieldTable headers, Set<QueueView> targets) {
-        VhostView vhost = dispatcher.topology().vhost(queue.view.vhost());
+        VhostView vhost = dispatcher.context().topologyView().vhost(queue.view.vhost());
         ExchangeView exchange = vhost == null ? null : vhost.exchange(name);
         if (vhost != null && exchange != null) {
             vhost.route(exchange, keys, () -> headers, targets);

@@ -1,45 +1,36 @@
 package io.mainstay.messaging.queue.leader;
 
 import io.mainstay.common.Check;
-import io.mainstay.messaging.api.Delivery;
-import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
 import io.mainstay.messaging.api.QueueSession.GetOutcome;
 import io.mainstay.messaging.api.QueueSession.Settlement;
-import io.mainstay.messaging.api.QueueSettings;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyOutcome;
-import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.message.DeadLetterReason;
-import io.mainstay.messaging.message.StoredMessage;
 import io.mainstay.messaging.queue.command.MessageSequence;
 import io.mainstay.messaging.queue.command.QueueCommand;
-import io.mainstay.messaging.queue.flow.ConsumerLagDetector;
 import io.mainstay.messaging.queue.state.QueueEntry;
 import io.mainstay.messaging.queue.state.QueueState;
 import io.mainstay.messaging.queue.state.RejectedMessage;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// A classic or quorum queue on its leader: its consumers, ready messages and unacked messages.
 /// Apply thread only.
 ///
 /// A message is ready, unacked, being dead-lettered, or settled. A settlement takes effect here at
-/// once and reaches the log shortly afterwards.
+/// once and reaches the log shortly afterwards. This class moves messages between these states.
+/// [QueueDeliveryLoop] decides which to deliver, [QueueExpiry] and [QueueOverflow] which to drop,
+/// and [QueueSubscriptions] manages the consumers.
 final class LeaderQueue extends AbstractLeaderQueue {
-
-    /// Limits the deliveries per iteration, so that other queues are not starved.
-    private static final int MAX_DELIVERIES_PER_ITERATION = 1_000;
 
     /// Limits the expired or overflowing messages dropped per iteration, so that other queues are
     /// not starved.
@@ -60,7 +51,6 @@ final class LeaderQueue extends AbstractLeaderQueue {
     private @Nullable QueueEntry cachedEntry;
 
     private long cachedSequence;
-    private final BooleanSupplier demand = this::hasDemand;
 
     /// The sequences of messages that cannot be read.
     private final Set<Long> unreadable = new LinkedHashSet<>();
@@ -68,18 +58,13 @@ final class LeaderQueue extends AbstractLeaderQueue {
     private final PendingGets gets;
     private final DeadLetterPublisher deadLetters;
     private final QueueExpiry expiry;
-    private final ConsumerLagDetector lagDetector = new ConsumerLagDetector();
+    private final QueueOverflow overflow;
+    private final QueueSubscriptions subscriptions;
+    private final QueueDeliveryLoop deliveryLoop;
     private final QueueCounters counters = new QueueCounters();
 
-    private final DeliveryReservations reservations;
-    private final QueueAutoDeleter autoDeleter;
-    private boolean hadConsumer;
     private boolean hadState;
     private final long leaderSinceMs;
-    private long published;
-    private long delivered;
-    private long acked;
-    private long redelivered;
 
     LeaderQueue(QueueDispatcher dispatcher, QueueView view) {
         super(dispatcher, view);
@@ -90,12 +75,15 @@ final class LeaderQueue extends AbstractLeaderQueue {
                         consumers,
                         sequence -> ready != null && ready.takeDelivered(sequence));
         this.gets = new PendingGets(dispatcher, this);
-        this.reservations = new DeliveryReservations(dispatcher, view.id());
-        this.autoDeleter = new QueueAutoDeleter(dispatcher, this);
+        this.subscriptions = new QueueSubscriptions(dispatcher, this, consumers, unacked);
         this.readAhead = new QueueReadAhead(dispatcher, this);
         this.deadLetters = new DeadLetterPublisher(dispatcher, this);
         this.leaderSinceMs = dispatcher.nowMs();
         this.expiry = new QueueExpiry(dispatcher, this);
+        this.overflow = new QueueOverflow(dispatcher, this, deadLetters);
+        this.deliveryLoop =
+                new QueueDeliveryLoop(
+                        dispatcher, this, consumers, gets, readAhead, expiry, overflow, counters);
     }
 
     @Override
@@ -120,10 +108,10 @@ final class LeaderQueue extends AbstractLeaderQueue {
     void onApplied() {
         ReadyMessages messages = ready;
         if (messages != null) {
-            published += messages.refresh();
+            counters.recordPublished(messages.refresh());
             // A waiting consumer gets the message, however low the queue's length limit is.
             if (consumers.isEmpty() && gets.isEmpty()) {
-                dropOverflow(messages);
+                overflow.dropHeads(messages);
             }
         }
     }
@@ -132,46 +120,17 @@ final class LeaderQueue extends AbstractLeaderQueue {
     void onSettingsChanged() {
         markUsed();
         if (ready != null) {
-            dropOverflow(ready);
+            overflow.dropHeads(ready);
         }
-    }
-
-    /// Drops the oldest messages that exceed the queue's limits, at most
-    /// [#MAX_DROPS_PER_ITERATION].
-    ///
-    /// @return whether more remain for the next iteration
-    private boolean dropOverflow(ReadyMessages messages) {
-        QueueSettings settings = view.settings();
-        if (settings.overflow() != QueueSettings.Overflow.DROP_HEAD || dispatcher.isRecovering()) {
-            return false;
-        }
-        int left = MAX_DROPS_PER_ITERATION;
-        while (settings.maxLength() >= 0 && messages.count() > settings.maxLength()
-                || settings.maxBytes() >= 0 && messages.bytes() > settings.maxBytes()) {
-            long sequence = messages.oldest();
-            if (sequence == ReadyMessages.NONE || deadLetters.isFull()) {
-                // The dead letters in flight trigger another iteration.
-                return false;
-            }
-            if (left-- == 0) {
-                return true;
-            }
-            messages.take(sequence);
-            discard(sequence, DeadLetterReason.MAX_LENGTH);
-        }
-        return false;
     }
 
     @Override
     void onPublishRejected(RejectedMessage message) {
-        if (view.settings().overflow() == QueueSettings.Overflow.REJECT_PUBLISH_DLX
-                && view.settings().deadLetterExchange() != null
-                && !isClosed()) {
-            deadLetters.add(message);
-        }
+        overflow.onPublishRejected(message);
     }
 
-    private void discard(long sequence, DeadLetterReason reason) {
+    /// Dead-letters or drops a message that is neither ready nor unacked any more.
+    void discard(long sequence, DeadLetterReason reason) {
         if (isClosed()) {
             return;
         }
@@ -235,110 +194,14 @@ final class LeaderQueue extends AbstractLeaderQueue {
             gets.onQueueEmpty(() -> counters.recordEmptyGets(1));
             return false;
         }
-        int left = MAX_DELIVERIES_PER_ITERATION;
-        // If no consumer has capacity, read nothing, so that such a queue uses no heap.
-        boolean hasDemand = messages.count() == 0 || hasDemand();
-        while (left > 0 && hasDemand && (!gets.isEmpty() || !consumers.isEmpty())) {
-            long sequence = messages.peek();
-            if (sequence == ReadyMessages.NONE) {
-                gets.onQueueEmpty(() -> counters.recordEmptyGets(1));
-                break;
-            }
-            if (readAhead.removeIfUnreadable(sequence)) {
-                // The message stays in the queue, but this leader does not deliver it.
-                messages.take(sequence);
-                unreadable.add(sequence);
-                continue;
-            }
-            QueueEntry entry = entry(sequence);
-            // A new message is offered once, however short its TTL, so that a waiting consumer gets
-            // it.
-            if (messages.wasOffered(sequence) && expiry.isExpired(entry)) {
-                if (!expire(messages, sequence)) {
-                    break;
-                }
-                left--;
-                continue;
-            }
-            ByteBuffer body =
-                    mayDeliver(sequence) ? readAhead.getOrFetch(sequence, entry, demand) : null;
-            if (body == null && !hasDemand()) {
-                break;
-            }
-            if (body == null) {
-                updateThrottle(messages);
-                // Delivery resumes shortly. Do not expire messages now: they have a consumer.
-                return false;
-            }
-            if (!deliverOne(messages, sequence, entry, body)) {
-                break;
-            }
-            readAhead.evict(sequence);
-            left--;
-        }
-        boolean more = left == 0;
-        if (left > 0) {
-            messages.markAllOffered();
-            more = dropOverflow(messages);
-        }
-        more |= expiry.expireHeads(messages);
-        updateThrottle(messages);
-        return more;
+        return deliveryLoop.deliver(messages);
     }
 
-    /// Returns whether a consumer or a `basic.get` would accept a message now. Consumers without
-    /// capacity trigger an iteration when they regain it.
-    private boolean hasDemand() {
-        return !gets.isEmpty() || consumers.hasCapacity(view.settings().singleActiveConsumer());
-    }
-
-    private void updateThrottle(ReadyMessages messages) {
-        boolean lagging =
-                lagDetector.update(dispatcher.monotonicMs(), messages.count(), acked)
-                        && !consumers.isEmpty();
-        dispatcher.throttledQueues().set(view.id(), lagging);
-    }
-
-    private boolean deliverOne(
-            ReadyMessages messages, long sequence, QueueEntry entry, ByteBuffer body) {
-        boolean wasDelivered = messages.isRedelivered(sequence);
-        int returns = returnCount(sequence);
-        // Consumers come first: one of them would have the message had it arrived before the
-        // basic.get.
-        QueueConsumerState consumer =
-                consumers.acquireNext(entry.bodyBytes(), view.settings().singleActiveConsumer());
-        if (consumer != null) {
-            messages.take(sequence);
-            recordDelivery(consumer, sequence, consumer.spec.autoAck(), wasDelivered);
-            consumer.deliver(
-                    new Delivery(sequence, wasDelivered, returns, new StoredMessage(body)));
-            dispatcher.markForFlush(consumer.outbox);
-            return true;
-        }
-        PendingGets.Get get = gets.poll();
-        if (get == null) {
-            return false;
-        }
-        messages.take(sequence);
-        Delivery delivery = new Delivery(sequence, wasDelivered, returns, new StoredMessage(body));
-        recordDelivery(get.owner, sequence, get.autoAck, wasDelivered);
-        if (view.type() == QueueView.Type.CLASSIC) {
-            // Matches RabbitMQ, where only quorum queues count expired messages that are not yet
-            // removed.
-            expiry.expireHeads(messages);
-        }
-        long left = messages.count();
-        get.respond(new GetOutcome.Fetched(delivery, left));
-        return true;
-    }
-
-    private void recordDelivery(
-            DeliveryOwner owner, long sequence, boolean autoAck, boolean wasDelivered) {
-        delivered++;
-        redelivered += wasDelivered ? 1 : 0;
-        counters.recordDelivery(owner, autoAck);
+    /// Makes a message that was taken from the ready ones unacked, or settles it at once.
+    void recordDelivery(DeliveryOwner owner, long sequence, boolean autoAck, boolean wasDelivered) {
+        counters.recordDelivery(owner, autoAck, wasDelivered);
         if (autoAck) {
-            acked++;
+            counters.recordAck();
             returnCounts.remove(sequence);
             settlements.add(sequence);
         } else {
@@ -347,8 +210,9 @@ final class LeaderQueue extends AbstractLeaderQueue {
         dispatcher.markForFlush(owner.outbox);
     }
 
-    private boolean mayDeliver(long sequence) {
-        return reservations.ensureReserved(Check.present(state, "queue"), sequence);
+    /// Returns the replicated state, which must be open.
+    QueueState state() {
+        return Check.present(state, "queue");
     }
 
     // --- expiry ---------------------------------------------------------------------------------
@@ -374,12 +238,8 @@ final class LeaderQueue extends AbstractLeaderQueue {
         }
     }
 
-    private boolean isAutoDeleteDue() {
-        return view.autoDelete() && consumers.isEmpty();
-    }
-
     void deleteUnused() {
-        autoDeleter.start(() -> consumers.isEmpty() && expiry.isUnused(), () -> {});
+        subscriptions.deleteUnusedQueue(expiry::isUnused);
     }
 
     @Override
@@ -389,68 +249,15 @@ final class LeaderQueue extends AbstractLeaderQueue {
 
     // --- client requests ------------------------------------------------------------------------
 
-    private TopologyOutcome.@Nullable Rejected checkExclusive(ConsumerSpec consumer) {
-        boolean rejected =
-                view.settings().singleActiveConsumer()
-                        // RabbitMQ's quorum queues ignore the flag, and only one consumer is active
-                        // anyway.
-                        ? consumer.exclusive() && view.type() != QueueView.Type.QUORUM
-                        : consumers.hasExclusive()
-                                || (consumer.exclusive() && !consumers.isEmpty());
-        return rejected
-                ? new TopologyOutcome.Rejected(
-                        Reason.ACCESS_REFUSED, displayName() + " in exclusive use")
-                : null;
-    }
-
     @Override
     TopologyOutcome.@Nullable Rejected addConsumer(QueueConsumerState consumer) {
-        TopologyOutcome.Rejected rejected = checkExclusive(consumer.spec);
-        if (rejected == null) {
-            consumers.add(consumer);
-            onConsumerAdded(consumer);
-        }
-        return rejected;
-    }
-
-    private void onConsumerAdded(QueueConsumerState consumer) {
-        markUsed();
-        hadConsumer = true;
-        attachSession(consumer.outbox);
-        consumer.notifySubscribed(consumer.arrival);
-        dispatcher.markForFlush(consumer.outbox);
+        return subscriptions.add(consumer);
     }
 
     @Override
     TopologyOutcome.@Nullable Rejected resumeConsumer(
             QueueConsumerState consumer, ResumeState resume) {
-        QueueConsumerState previous = resume.previousState();
-        if (previous != null) {
-            consumers.remove(previous);
-        }
-        attachSession(consumer.outbox);
-        long[] acknowledged = resume.acknowledged();
-        for (int i = 0; i < acknowledged.length; i += 2) {
-            settle(consumer, acknowledged[i], acknowledged[i + 1], Settlement.ACK);
-        }
-        restoreUnacked(consumer, resume.unacked(), previous);
-        if (previous != null) {
-            // Requeue the deliveries that never arrived, before any later message is delivered.
-            for (long sequence : unacked.ownedBy(previous)) {
-                unacked.remove(sequence);
-                requeue(sequence);
-            }
-        }
-        TopologyOutcome.Rejected rejected =
-                resume.cancelled() ? null : checkExclusive(consumer.spec);
-        if (rejected == null && !resume.cancelled()) {
-            consumers.add(consumer, resume.resumePoint());
-            if (consumer.unackedCount > 0) {
-                consumers.onResumedWithUnacked(consumer);
-            }
-            onConsumerAdded(consumer);
-        }
-        return rejected;
+        return subscriptions.resume(consumer, resume);
     }
 
     @Override
@@ -461,12 +268,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
 
     @Override
     boolean removeConsumer(QueueConsumerState consumer, Runnable onDeleted) {
-        boolean removed = consumers.remove(consumer);
-        if (removed) {
-            markUsed();
-        }
-        boolean autoDeleteDue = removed && consumers.isEmpty() && hadConsumer && view.autoDelete();
-        return !autoDeleteDue || !autoDeleter.start(this::isAutoDeleteDue, onDeleted);
+        return subscriptions.remove(consumer, onDeleted);
     }
 
     @Override
@@ -497,7 +299,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
         if (!ownership.trySettle(owner, sequence, false)) {
             return false;
         }
-        acked++;
+        counters.recordAck();
         returnCounts.remove(sequence);
         return true;
     }
@@ -522,7 +324,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
         }
         switch (settlement) {
             case ACK -> {
-                acked++;
+                counters.recordAck();
                 returnCounts.remove(sequence);
                 settlements.add(sequence);
             }
@@ -531,7 +333,8 @@ final class LeaderQueue extends AbstractLeaderQueue {
         }
     }
 
-    private void requeue(long sequence) {
+    /// Makes a delivered message ready again, unless it has exceeded the delivery limit.
+    void requeue(long sequence) {
         if (isClosed()) {
             return;
         }
@@ -547,7 +350,7 @@ final class LeaderQueue extends AbstractLeaderQueue {
                 discard(sequence, DeadLetterReason.DELIVERY_LIMIT);
             }
         }
-        dropOverflow(messages);
+        overflow.dropHeads(messages);
     }
 
     /// Returns how often the message was requeued, including returns that are not logged yet.
@@ -567,27 +370,14 @@ final class LeaderQueue extends AbstractLeaderQueue {
             unacked.remove(sequence);
             requeue(sequence);
         }
-        consumers.toList().stream()
-                .filter(consumer -> consumer.outbox == outbox)
-                .forEach(consumer -> removeThenRun(consumer, left.addTask()));
-    }
-
-    private void removeThenRun(QueueConsumerState consumer, Runnable done) {
-        if (removeConsumer(consumer, done)) {
-            done.run();
-        }
+        subscriptions.removeSession(outbox, left);
     }
 
     @Override
     void shutDown(TopologyOutcome.Rejected rejection) {
-        for (QueueConsumerState consumer : consumers.toList()) {
-            consumers.remove(consumer);
-            consumer.notifyCancelled(
-                    rejection.message(), rejection.reason() == Reason.INACCESSIBLE);
-            dispatcher.markForFlush(consumer.outbox);
-        }
+        subscriptions.cancelAll(rejection);
         gets.failAll(rejection);
-        dispatcher.throttledQueues().set(view.id(), false);
+        dispatcher.context().throttledQueues().set(view.id(), false);
         // Timers, readers and sessions may still reference this queue, so release its state.
         unacked.clear();
         unreadable.clear();
@@ -657,21 +447,15 @@ final class LeaderQueue extends AbstractLeaderQueue {
             return new QueueStats(0, 0, 0, consumers.size(), 0, 0, 0, 0, 0, 0);
         }
         counters.recordBlocked(
-                messages.count() > 0 && !consumers.isEmpty() && !hasDemand(),
-                dispatcher.monotonicMs());
+                messages.count() > 0 && !consumers.isEmpty() && !deliveryLoop.hasDemand(),
+                dispatcher.context().monotonicMs());
         long head = messages.peek();
-        return new QueueStats(
-                messages.count(),
+        return counters.toStats(
+                messages,
                 unacked.size(),
                 current.bytes(),
                 consumers.size(),
-                0,
-                published,
-                delivered,
-                acked,
-                redelivered,
                 duplicates(current),
-                counters.toDetails(
-                        messages.bytes(), head == ReadyMessages.NONE ? -1 : entry(head).timeMs()));
+                head == ReadyMessages.NONE ? -1 : entry(head).timeMs());
     }
 }

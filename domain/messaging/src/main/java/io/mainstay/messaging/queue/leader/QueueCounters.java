@@ -1,10 +1,16 @@
 package io.mainstay.messaging.queue.leader;
 
 import io.mainstay.messaging.api.QueueDetails;
+import io.mainstay.messaging.api.QueueStats;
 
-/// A queue's additional monitoring counters; see [QueueDetails]. Apply thread only.
+/// A queue's monitoring counters since this node became its leader; see [QueueStats] and
+/// [QueueDetails]. Apply thread only.
 final class QueueCounters {
 
+    private long published;
+    private long delivered;
+    private long acked;
+    private long redelivered;
     private long deliveredNoAck;
     private long got;
     private long gotNoAck;
@@ -12,7 +18,21 @@ final class QueueCounters {
     private long blockedMs;
     private long blockedSinceMs = -1;
 
-    void recordDelivery(DeliveryOwner owner, boolean autoAck) {
+    void recordPublished(long messages) {
+        published += messages;
+    }
+
+    void recordAck() {
+        acked++;
+    }
+
+    long acked() {
+        return acked;
+    }
+
+    void recordDelivery(DeliveryOwner owner, boolean autoAck, boolean wasDelivered) {
+        delivered++;
+        redelivered += wasDelivered ? 1 : 0;
         if (owner instanceof BasicGetOwner) {
             got += autoAck ? 0 : 1;
             gotNoAck += autoAck ? 1 : 0;
@@ -37,15 +57,34 @@ final class QueueCounters {
         }
     }
 
-    QueueDetails toDetails(long readyBytes, long headMs) {
-        return new QueueDetails(
-                deliveredNoAck,
-                got,
-                gotNoAck,
-                getEmpty,
-                readyBytes,
-                headMs,
-                blockedMs,
-                blockedSinceMs);
+    /// @param bytes the bytes of all stored messages, ready or not
+    /// @param headMs the timestamp of the next ready message; -1 if there is none
+    QueueStats toStats(
+            ReadyMessages ready,
+            int unacked,
+            long bytes,
+            int consumers,
+            long duplicates,
+            long headMs) {
+        return new QueueStats(
+                ready.count(),
+                unacked,
+                bytes,
+                consumers,
+                0,
+                published,
+                delivered,
+                acked,
+                redelivered,
+                duplicates,
+                new QueueDetails(
+                        deliveredNoAck,
+                        got,
+                        gotNoAck,
+                        getEmpty,
+                        ready.bytes(),
+                        headMs,
+                        blockedMs,
+                        blockedSinceMs));
     }
 }

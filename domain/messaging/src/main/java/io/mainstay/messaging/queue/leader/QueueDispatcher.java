@@ -3,35 +3,24 @@ package io.mainstay.messaging.queue.leader;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.OutgoingMessage;
-import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.PublishListener;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyOutcome;
-import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.queue.bodies.MessageLoader;
 import io.mainstay.messaging.queue.command.QueueCommand;
-import io.mainstay.messaging.queue.delay.DelayedExchangeContext;
 import io.mainstay.messaging.queue.delay.DelayedExchangeManager;
-import io.mainstay.messaging.queue.flow.ThrottledQueues;
-import io.mainstay.messaging.queue.state.DelayedExchangeState;
 import io.mainstay.messaging.queue.state.QueueMachine;
 import io.mainstay.messaging.queue.state.QueueMemory;
-import io.mainstay.messaging.queue.state.QueueState;
 import io.mainstay.messaging.queue.state.QueueStateListener;
-import io.mainstay.messaging.queue.state.RejectedMessage;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -42,7 +31,10 @@ import java.util.function.Consumer;
 /// to [#submit]. An iteration runs the submitted tasks, delivers ready messages, flushes each
 /// session's events and logs settlements. At most one batch of commands is in flight, so
 /// settlements made meanwhile are batched. Acks also linger briefly.
-public final class QueueDispatcher implements QueueStateListener, DelayedExchangeContext {
+///
+/// [LeaderQueueRegistry] opens and closes the queues; [DispatcherStateListener] notifies them of
+/// applied entries.
+public final class QueueDispatcher {
 
     private static final Logger LOG = LoggerFactory.getLogger(QueueDispatcher.class);
 
@@ -57,7 +49,7 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
     private final RaftGroup group;
     private final QueueMachine machine;
     private final DispatcherContext context;
-    private final Map<Long, AbstractLeaderQueue> queues = new HashMap<>();
+    private final LeaderQueueRegistry queues;
     private final MessageLoader messageLoader;
     private final DelayedExchangeManager delayedExchanges;
     private final StreamReplicaManager streamReplicas;
@@ -79,9 +71,6 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
     /// meanwhile, and client requests wait.
     private boolean recovering;
 
-    /// The highest queue id that is in the log or about to be.
-    private volatile long newestQueue = Long.MIN_VALUE;
-
     private boolean iterating;
 
     public QueueDispatcher(RaftGroup group, QueueMachine machine, DispatcherContext context) {
@@ -89,43 +78,38 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         this.machine = machine;
         this.context = context;
         this.messageLoader = new MessageLoader(group, machine, context::executeRead);
-        this.delayedExchanges = new DelayedExchangeManager(machine, this);
+        this.delayedExchanges =
+                new DelayedExchangeManager(machine, new DelayedExchangeAdapter(this, context));
         this.housekeeper = new QueueHousekeeper(this, machine);
         this.streamReplicas = new StreamReplicaManager(this, group, machine);
+        this.queues =
+                new LeaderQueueRegistry(
+                        this, group.id(), machine, context, delayedExchanges, housekeeper);
+    }
+
+    /// Returns the group's queues, which must be notified of topology changes. Any thread.
+    public LeaderQueueRegistry queues() {
+        return queues;
+    }
+
+    /// Creates the listener to register with the group's state machine.
+    public QueueStateListener newStateListener() {
+        return new DispatcherStateListener(this, queues, delayedExchanges);
     }
 
     // --- for queues ------------------------------------------------------------------------------
 
     /// Returns the raft group's time, which timestamps entries and determines what is due.
-    @Override
-    public long nowMs() {
+    long nowMs() {
         return group.timeMs();
     }
 
-    long monotonicMs() {
-        return context.monotonicMs();
+    /// Returns the services from outside this raft group.
+    DispatcherContext context() {
+        return context;
     }
 
-    ThrottledQueues throttledQueues() {
-        return context.throttledQueues();
-    }
-
-    long consumerTimeoutMs() {
-        return context.consumerTimeoutMs();
-    }
-
-    @Override
-    public TopologyView topology() {
-        return context.topologyView();
-    }
-
-    /// Returns `null` if tracing is disabled.
-    @Nullable MessageSpanFactory traces() {
-        return context.tracer();
-    }
-
-    @Override
-    public MessageLoader messageLoader() {
+    MessageLoader messageLoader() {
         return messageLoader;
     }
 
@@ -154,8 +138,7 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
 
     /// Proposes a command at once, separately from the batch at the end of an iteration. `done`
     /// runs on any thread.
-    @Override
-    public void proposeControl(QueueCommand command, Consumer<ProposalOutcome> done) {
+    void proposeControl(QueueCommand command, Consumer<ProposalOutcome> done) {
         proposeControl(List.of(command), Durability.QUORUM_FSYNC, done);
     }
 
@@ -209,6 +192,12 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         }
     }
 
+    /// Discards the pending work of a deleted queue.
+    void onQueueDeleted(AbstractLeaderQueue queue) {
+        dirty.remove(queue);
+        logWriter.removeQueue(queue);
+    }
+
     /// Returns the streams that are read from the local replica, regardless of the leader.
     StreamReplicaManager streamReplicas() {
         return streamReplicas;
@@ -246,8 +235,7 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
                 });
     }
 
-    @Override
-    public void runAt(long atMs, Runnable work) {
+    void runAt(long atMs, Runnable work) {
         timers.schedule(atMs, false, work);
     }
 
@@ -257,33 +245,10 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         iterationAfterMs = Math.min(iterationAfterMs, atMs);
     }
 
-    // --- for delayed exchanges ------------------------------------------------------------------
-
-    @Override
-    public QueueSession openPublishSession() {
-        return context.openPublishSession(this);
-    }
-
-    @Override
-    public void runGuarded(Runnable work) {
-        runSafely(work);
-    }
-
-    @Override
-    public void reportStats(QueueView exchange, QueueStats stats) {
-        context.reportStats(exchange, stats);
-    }
-
-    @Override
-    public void removeStats(long exchange) {
-        context.removeStats(exchange);
-    }
-
     // --- for other callers ----------------------------------------------------------------------
 
     /// Runs `work` on the apply thread, in order, and then delivers the messages that became ready.
     /// Any thread.
-    @Override
     public void submit(Runnable work) {
         inbox.add(work);
         schedule();
@@ -358,9 +323,9 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
             schedule();
         }
         inbox.rejectOverdue(
-                monotonicMs(),
+                context.monotonicMs(),
                 () -> group.isPermanentlyFenced() || context.hasRemoteLeader(group.id()));
-        streamReplicas.tick(monotonicMs());
+        streamReplicas.tick(context.monotonicMs());
         return hasRequests || timers.isDue(now + IDLE_TICK_MS);
     }
 
@@ -373,7 +338,7 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         return queue;
     }
 
-    // --- lifecycle ------------------------------------------------------------------------------
+    // --- leadership -----------------------------------------------------------------------------
 
     /// Called when this node becomes the group's leader. Apply thread only.
     public void onLeadershipGained() {
@@ -383,22 +348,8 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         recovering =
                 context.awaitUnackedRecovery(
                         group.id(), () -> submit(() -> onRecoveryCompleted(epoch)));
-        Collection<QueueView> known = context.queuesOf(group.id());
-        queues.clear();
-        delayedExchanges.onLeadershipLost();
-        known.forEach(this::add);
-        delayedExchanges.deleteOrphans();
-        for (QueueState state : machine.queues()) {
-            AbstractLeaderQueue queue = queues.get(state.id());
-            if (queue != null) {
-                queue.onTakenOver(state);
-                queue.onApplied();
-            } else {
-                // The node stopped between the deletion from the topology and the deletion here.
-                housekeeper.delete(state.id());
-            }
-        }
-        dirty.addAll(queues.values());
+        queues.takeOverAll();
+        dirty.addAll(queues.all());
         runIteration();
     }
 
@@ -410,15 +361,9 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
     private void onRecoveryCompleted(int epoch) {
         if (epoch == leadershipEpoch && recovering) {
             recovering = false;
-            dirty.addAll(queues.values());
+            dirty.addAll(queues.all());
             schedule();
         }
-    }
-
-    /// Returns the highest queue id that is in the log, or will be before any later proposal. Any
-    /// thread.
-    public long newestQueue() {
-        return newestQueue;
     }
 
     /// Called when this node loses leadership. Apply thread only.
@@ -426,10 +371,7 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         inbox.onLeadershipLost();
         leadershipEpoch++;
         recovering = false;
-        queues.values().forEach(queue -> queue.shutDown(inaccessibleRejection(queue.view)));
-        delayedExchanges.onLeadershipLost();
-        flushOutboxes();
-        queues.clear();
+        queues.shutDownAll();
         dirty.clear();
         logWriter.onLeadershipLost();
         timers.cancelLeaderTimers();
@@ -437,121 +379,10 @@ public final class QueueDispatcher implements QueueStateListener, DelayedExchang
         iterationAfterMs = Long.MAX_VALUE;
     }
 
-    private void add(QueueView view) {
-        register(view);
-        newestQueue = Math.max(newestQueue, view.id());
-    }
-
-    private void register(QueueView view) {
-        if (view.type() == QueueView.Type.DELAYED) {
-            delayedExchanges.add(view);
-            return;
-        }
-        AbstractLeaderQueue queue = AbstractLeaderQueue.of(this, view);
-        queues.put(view.id(), queue);
-        queue.markUsed();
-        QueueState state = machine.queue(view.id());
-        if (state == null || !RejectLimits.of(view.settings()).matches(state)) {
-            housekeeper.open(view);
-        }
-    }
-
-    /// Opens new queues before they become visible in the topology. [#onTopologyChanged] follows.
-    /// Apply thread only.
-    public void onQueuesDeclared(Collection<QueueView> changed) {
-        if (isLeader()) {
-            changed.stream().filter(view -> !queues.containsKey(view.id())).forEach(this::add);
-        }
-    }
-
-    /// Called when queues were declared, deleted or reconfigured. Apply thread only.
-    public void onTopologyChanged(Collection<QueueView> changed, Collection<Long> deletedIds) {
-        streamReplicas.onDeleted(deletedIds);
-        if (!isLeader()) {
-            flushOutboxes();
-            return;
-        }
-        for (long id : deletedIds) {
-            AbstractLeaderQueue queue = queues.remove(id);
-            if (queue != null) {
-                context.reportStats(queue.view, queue.stats());
-                queue.shutDown(QueueRejections.notFound(queue.view));
-                dirty.remove(queue);
-                logWriter.removeQueue(queue);
-                context.removeStats(id);
-            }
-            delayedExchanges.remove(id);
-            housekeeper.delete(id);
-        }
-        for (QueueView view : changed) {
-            AbstractLeaderQueue queue = queues.get(view.id());
-            if (queue == null) {
-                add(view);
-            } else {
-                RejectLimits previous = RejectLimits.of(queue.view.settings());
-                queue.view = view;
-                queue.onSettingsChanged();
-                dirty.add(queue);
-                if (!previous.equals(RejectLimits.of(view.settings()))) {
-                    housekeeper.open(view);
-                }
-            }
-        }
-        runIteration();
-    }
-
-    @Override
-    public void onApplied(Collection<QueueState> changed, Collection<Long> deleted) {
-        streamReplicas.onApplied(changed, deleted);
-        if (isLeader()) {
-            changed.forEach(this::onQueueChanged);
-            runIteration();
-        } else if (streamReplicas.hasWork()) {
-            runIteration();
-        }
-    }
-
-    @Override
-    public void onDelayedExchangesChanged(Collection<DelayedExchangeState> exchanges) {
-        if (isLeader()) {
-            delayedExchanges.onApplied(exchanges);
-        }
-    }
-
-    @Override
-    public void onPublishesRejected(Collection<RejectedMessage> messages) {
-        if (isLeader()) {
-            for (RejectedMessage rejected : messages) {
-                AbstractLeaderQueue queue = queues.get(rejected.queue());
-                if (queue != null) {
-                    runSafely(() -> queue.onPublishRejected(rejected));
-                }
-            }
-        }
-    }
-
-    private void onQueueChanged(QueueState state) {
-        AbstractLeaderQueue queue = queues.get(state.id());
-        if (queue != null) {
-            queue.onOpened(state);
-            queue.onApplied();
-            dirty.add(queue);
-        }
-    }
-
-    @Override
-    public void onRestored(Collection<QueueState> states) {
-        // The raft group reports leadership again after a restore.
-        streamReplicas.onRestored();
-        if (streamReplicas.hasWork()) {
-            schedule();
-        }
-    }
-
     // --- iterations -----------------------------------------------------------------------------
 
     /// Never throws: a failure in one queue must not fence the group, whose state is intact.
-    private void runIteration() {
+    void runIteration() {
         scheduled.set(false);
         if (iterating) {
             return;

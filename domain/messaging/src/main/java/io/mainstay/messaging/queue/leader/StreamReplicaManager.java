@@ -107,7 +107,7 @@ final class StreamReplicaManager {
 
     /// Returns the stream for a new consumer; `null` if it is deleted.
     @Nullable StreamReplica open(QueueView stream) {
-        if (dispatcher.topology().queue(stream.id()) == null) {
+        if (dispatcher.context().topologyView().queue(stream.id()) == null) {
             return null;
         }
         StreamReplica known = streams.get(stream.id());
@@ -210,7 +210,7 @@ final class StreamReplicaManager {
                         onCaughtUp,
                         onNoLeader,
                         onTimeout,
-                        dispatcher.monotonicMs() + CATCH_UP_TIMEOUT_MS);
+                        dispatcher.context().monotonicMs() + CATCH_UP_TIMEOUT_MS);
         waits.add(catchUp);
         requestReadIndex(catchUp);
     }

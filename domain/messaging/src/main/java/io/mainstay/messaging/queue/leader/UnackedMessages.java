@@ -109,7 +109,7 @@ final class UnackedMessages {
     /// Returns the queue's consumer timeout, or else the node's default; 0 for no limit.
     private long timeoutMs() {
         long queueTimeoutMs = queue.view.settings().consumerTimeoutMs();
-        return queueTimeoutMs < 0 ? dispatcher.consumerTimeoutMs() : queueTimeoutMs;
+        return queueTimeoutMs < 0 ? dispatcher.context().consumerTimeoutMs() : queueTimeoutMs;
     }
 
     /// Notifies the owners of overdue deliveries, and schedules the next check.

@@ -75,7 +75,7 @@ final class FakeQueueGroup implements RaftGroup, DispatcherContext, QueueGroupAc
                 new DeclareQueue(TopologyFixture.VHOST, "orders", true, autoDelete, "", arguments));
         queue = topology.queue("orders");
         dispatcher = new QueueDispatcher(this, machine, this);
-        machine.setListener(dispatcher);
+        machine.setListener(dispatcher.newStateListener());
         dispatcher.onLeadershipGained();
     }
 

@@ -124,7 +124,7 @@ class LaggingStreamReplicaTest {
         group.dispatcher.onLeadershipLost();
         read(new StreamOffset.First());
         group.catchUp();
-        group.dispatcher.onTopologyChanged(List.of(), List.of(group.queue.id()));
+        group.dispatcher.queues().onTopologyChanged(List.of(), List.of(group.queue.id()));
         assertThat(events).containsExactly("subscribed", "cancelled");
     }
 

@@ -201,7 +201,7 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
 
         @Override
         public boolean knowsQueues(int group, long newestQueue, long revision) {
-            return newestQueue <= dispatcher(group).newestQueue()
+            return newestQueue <= dispatcher(group).queues().newestQueue()
                     || revision <= visibleTopology.revision();
         }
 
@@ -226,7 +226,7 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
         }
         for (int group = 1; group <= topology.groups; group++) {
             QueueDispatcher dispatcher = dispatcher(group);
-            machine(group).setListener(dispatcher);
+            machine(group).setListener(dispatcher.newStateListener());
             int id = group;
             host.group(group)
                     .addListener(
@@ -335,6 +335,7 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
                                     .deletedIds()
                                     .forEach(id -> deletedAtNanos.put(id, host.nanos()));
                             dispatcher(group)
+                                    .queues()
                                     .onTopologyChanged(
                                             difference.changed().stream()
                                                     .map(injector::dispatcherView)

@@ -1,0 +1,67 @@
+package io.mainstay.messaging.queue.leader;
+
+import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.messaging.api.QueueSession;
+import io.mainstay.messaging.api.QueueStats;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopologyView;
+import io.mainstay.messaging.queue.bodies.MessageLoader;
+import io.mainstay.messaging.queue.command.QueueCommand;
+import io.mainstay.messaging.queue.delay.DelayedExchangeContext;
+
+import java.util.function.Consumer;
+
+/// Gives delayed exchanges the services of their raft group's [QueueDispatcher].
+record DelayedExchangeAdapter(QueueDispatcher dispatcher, DispatcherContext context)
+        implements DelayedExchangeContext {
+
+    @Override
+    public long nowMs() {
+        return dispatcher.nowMs();
+    }
+
+    @Override
+    public TopologyView topology() {
+        return context.topologyView();
+    }
+
+    @Override
+    public MessageLoader messageLoader() {
+        return dispatcher.messageLoader();
+    }
+
+    @Override
+    public void proposeControl(QueueCommand command, Consumer<ProposalOutcome> done) {
+        dispatcher.proposeControl(command, done);
+    }
+
+    @Override
+    public void submit(Runnable work) {
+        dispatcher.submit(work);
+    }
+
+    @Override
+    public void runAt(long atMs, Runnable work) {
+        dispatcher.runAt(atMs, work);
+    }
+
+    @Override
+    public QueueSession openPublishSession() {
+        return context.openPublishSession(dispatcher);
+    }
+
+    @Override
+    public void runGuarded(Runnable work) {
+        QueueDispatcher.runSafely(work);
+    }
+
+    @Override
+    public void reportStats(QueueView exchange, QueueStats stats) {
+        context.reportStats(exchange, stats);
+    }
+
+    @Override
+    public void removeStats(long exchange) {
+        context.removeStats(exchange);
+    }
+}

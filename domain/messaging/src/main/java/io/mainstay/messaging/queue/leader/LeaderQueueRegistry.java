@@ -1,0 +1,149 @@
+package io.mainstay.messaging.queue.leader;
+
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.queue.delay.DelayedExchangeManager;
+import io.mainstay.messaging.queue.state.QueueMachine;
+import io.mainstay.messaging.queue.state.QueueState;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+
+/// The queues and delayed exchanges of a raft group that this node leads. Opens, reconfigures and
+/// shuts them down as the topology and the leadership change. Empty on a follower.
+///
+/// Apply thread only, unless a method says otherwise.
+public final class LeaderQueueRegistry {
+
+    private final QueueDispatcher dispatcher;
+    private final int group;
+    private final QueueMachine machine;
+    private final DispatcherContext context;
+    private final DelayedExchangeManager delayedExchanges;
+    private final QueueHousekeeper housekeeper;
+    private final Map<Long, AbstractLeaderQueue> queues = new HashMap<>();
+
+    /// The highest queue id that is in the log or about to be.
+    private volatile long newestQueue = Long.MIN_VALUE;
+
+    LeaderQueueRegistry(
+            QueueDispatcher dispatcher,
+            int group,
+            QueueMachine machine,
+            DispatcherContext context,
+            DelayedExchangeManager delayedExchanges,
+            QueueHousekeeper housekeeper) {
+        this.dispatcher = dispatcher;
+        this.group = group;
+        this.machine = machine;
+        this.context = context;
+        this.delayedExchanges = delayedExchanges;
+        this.housekeeper = housekeeper;
+    }
+
+    /// Returns `null` if the queue does not exist, or this node is not its leader.
+    @Nullable AbstractLeaderQueue get(long id) {
+        return queues.get(id);
+    }
+
+    Collection<AbstractLeaderQueue> all() {
+        return queues.values();
+    }
+
+    /// Returns the highest queue id that is in the log, or will be before any later proposal. Any
+    /// thread.
+    public long newestQueue() {
+        return newestQueue;
+    }
+
+    /// Opens the queues that the topology assigns to the group, when this node becomes its leader.
+    void takeOverAll() {
+        Collection<QueueView> known = context.queuesOf(group);
+        queues.clear();
+        delayedExchanges.onLeadershipLost();
+        known.forEach(this::add);
+        delayedExchanges.deleteOrphans();
+        for (QueueState state : machine.queues()) {
+            AbstractLeaderQueue queue = queues.get(state.id());
+            if (queue != null) {
+                queue.onTakenOver(state);
+                queue.onApplied();
+            } else {
+                // The node stopped between the deletion from the topology and the deletion here.
+                housekeeper.delete(state.id());
+            }
+        }
+    }
+
+    /// Shuts down all queues and notifies their clients, when this node loses leadership.
+    void shutDownAll() {
+        queues.values()
+                .forEach(queue -> queue.shutDown(dispatcher.inaccessibleRejection(queue.view)));
+        delayedExchanges.onLeadershipLost();
+        dispatcher.flushOutboxes();
+        queues.clear();
+    }
+
+    /// Opens new queues before they become visible in the topology. [#onTopologyChanged] follows.
+    public void onQueuesDeclared(Collection<QueueView> changed) {
+        if (dispatcher.isLeader()) {
+            changed.stream().filter(view -> !queues.containsKey(view.id())).forEach(this::add);
+        }
+    }
+
+    /// Called when queues were declared, deleted or reconfigured.
+    public void onTopologyChanged(Collection<QueueView> changed, Collection<Long> deletedIds) {
+        dispatcher.streamReplicas().onDeleted(deletedIds);
+        if (!dispatcher.isLeader()) {
+            dispatcher.flushOutboxes();
+            return;
+        }
+        for (long id : deletedIds) {
+            AbstractLeaderQueue queue = queues.remove(id);
+            if (queue != null) {
+                context.reportStats(queue.view, queue.stats());
+                queue.shutDown(QueueRejections.notFound(queue.view));
+                dispatcher.onQueueDeleted(queue);
+                context.removeStats(id);
+            }
+            delayedExchanges.remove(id);
+            housekeeper.delete(id);
+        }
+        for (QueueView view : changed) {
+            AbstractLeaderQueue queue = queues.get(view.id());
+            if (queue == null) {
+                add(view);
+            } else {
+                RejectLimits previous = RejectLimits.of(queue.view.settings());
+                queue.view = view;
+                queue.onSettingsChanged();
+                dispatcher.markDirty(queue);
+                if (!previous.equals(RejectLimits.of(view.settings()))) {
+                    housekeeper.open(view);
+                }
+            }
+        }
+        dispatcher.runIteration();
+    }
+
+    private void add(QueueView view) {
+        register(view);
+        newestQueue = Math.max(newestQueue, view.id());
+    }
+
+    private void register(QueueView view) {
+        if (view.type() == QueueView.Type.DELAYED) {
+            delayedExchanges.add(view);
+            return;
+        }
+        AbstractLeaderQueue queue = AbstractLeaderQueue.of(dispatcher, view);
+        queues.put(view.id(), queue);
+        queue.markUsed();
+        QueueState state = machine.queue(view.id());
+        if (state == null || !RejectLimits.of(view.settings()).matches(state)) {
+            housekeeper.open(view);
+        }
+    }
+}

@@ -1,0 +1,228 @@
+package io.mainstay.messaging.service;
+
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.group.RaftGroup.GroupStatus;
+import io.mainstay.kernel.peer.CallKind;
+import io.mainstay.kernel.peer.PeerCalls;
+import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.QueuePlacement;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.Topology;
+import io.mainstay.messaging.api.TopologyChange;
+import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.queue.flow.ThrottledQueues;
+import io.mainstay.messaging.queue.ingress.QueueIngress;
+import io.mainstay.messaging.queue.leader.DispatcherContext;
+import io.mainstay.messaging.queue.leader.LeaderSession;
+import io.mainstay.messaging.queue.leader.LocalQueueSession;
+import io.mainstay.messaging.queue.leader.QueueDispatcher;
+import io.mainstay.messaging.queue.session.QueueGroupAccess;
+import io.mainstay.messaging.service.HostedQueueGroups.HostedQueueGroup;
+import io.mainstay.platform.Platform;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// Routes publishes and sessions to the leader of a queue's raft group: directly if only this node
+/// can lead the group, and otherwise through the [RemoteQueueService], which follows failovers.
+/// Thread-safe.
+final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
+
+    private final Platform platform;
+    private final HostedQueueGroups hosted;
+    private final Supplier<Topology> topology;
+
+    /// The raft groups whose [client writes][HostedQueueGroups.HostedQueueGroup#clientIngress] are
+    /// sent to the current leader, whichever node that is.
+    private final Set<Integer> forwardingGroups = ConcurrentHashMap.newKeySet();
+
+    /// The term in which this node leads each group.
+    private final Map<Integer, Integer> terms = new ConcurrentHashMap<>();
+
+    private final ThrottledQueues throttledQueues = new ThrottledQueues();
+    private volatile MessagingClusterView nodes = MessagingClusterView.NONE;
+
+    /// Access to queues through other nodes; `null` until [#connectToPeers].
+    private volatile @Nullable RemoteQueueService remoteQueues;
+
+    QueueGroupRouter(Platform platform, HostedQueueGroups hosted, Supplier<Topology> topology) {
+        this.platform = platform;
+        this.hosted = hosted;
+        this.topology = topology;
+    }
+
+    /// See [MessagingService#connectToPeers].
+    ///
+    /// @param requestTick requests a [#tick] within milliseconds
+    void connectToPeers(
+            PeerCalls calls,
+            CallKind kind,
+            MessagingClusterView cluster,
+            LocalQueueProvider localQueues,
+            Duration timeout,
+            Runnable requestTick) {
+        nodes = cluster;
+        RemoteQueueService remote =
+                new RemoteQueueService(
+                        cluster.self(),
+                        calls,
+                        kind,
+                        localQueues,
+                        new QueueLeaderLocator(hosted, cluster, () -> topology.get().view()),
+                        () -> cluster.isSingleNode() ? Set.of() : cluster.all().get(),
+                        timeout,
+                        platform);
+        remote.setTickRequester(requestTick);
+        remoteQueues = remote;
+    }
+
+    MessagingClusterView nodes() {
+        return nodes;
+    }
+
+    @Override
+    public QueueIngress ingress(int group) {
+        RemoteQueueService remote = remoteQueues;
+        return remote == null || isLocalOnly(group)
+                ? hosted.get(group).clientIngress()
+                : remote.ingress(group);
+    }
+
+    @Override
+    public LeaderSession openLeaderSession(int group, Executor executor) {
+        RemoteQueueService remote = remoteQueues;
+        if (remote != null && !isLocalOnly(group)) {
+            return remote.openLeaderSession(group, executor);
+        }
+        LocalQueueSession localSession =
+                new LocalQueueSession(
+                        hosted.get(group).leaderIngress(),
+                        hosted.get(group).dispatcher(),
+                        executor);
+        return remote == null || GroupKind.ownerNode(group) > 0
+                ? localSession
+                : remote.openLeaderSession(
+                        group, localSession, executor, () -> nodes.isSingleNode());
+    }
+
+    /// Whether only this node can lead the group.
+    private boolean isLocalOnly(int group) {
+        HostedQueueGroup hostedGroup = hosted.find(group);
+        return hostedGroup != null
+                && (GroupKind.ownerNode(group) > 0
+                        || nodes.isSingleNode()
+                        || hostedGroup.group().status().voters().equals(List.of(nodes.self())));
+    }
+
+    @Override
+    public ThrottledQueues throttledQueues() {
+        return throttledQueues;
+    }
+
+    @Override
+    public long monotonicMs() {
+        return TimeUnit.NANOSECONDS.toMillis(platform.clock().nanoTime());
+    }
+
+    @Override
+    public void deleteQueue(QueueView queue, Consumer<TopologyOutcome> done) {
+        topology.get()
+                .change(new TopologyChange.DeleteQueue(queue.vhost(), queue.name(), queue.id()))
+                .thenAccept(done);
+    }
+
+    /// See [Messaging#isAvailable].
+    boolean isAvailable(QueueView queue) {
+        HostedQueueGroup hostedGroup = hosted.find(queue.group());
+        RemoteQueueService remote = remoteQueues;
+        return hostedGroup != null && hostedGroup.dispatcher().isLeader()
+                || remote != null && remote.isLeaderReachable(queue.group());
+    }
+
+    /// See [Messaging#placement].
+    @Nullable QueuePlacement placement(QueueView queue) {
+        HostedQueueGroup hostedGroup = hosted.find(queue.group());
+        int hostNode = GroupKind.ownerNode(queue.group());
+        if (nodes.isSingleNode() || hostedGroup == null && hostNode < 0) {
+            return null;
+        }
+        GroupStatus status = hostedGroup == null ? null : hostedGroup.group().status();
+        return status == null
+                ? nodes.placement(List.of(hostNode), hostNode)
+                : nodes.placement(status.voters(), status.leader());
+    }
+
+    /// See [DispatcherContext#hasRemoteLeader].
+    boolean hasRemoteLeader(int group) {
+        GroupStatus status = hosted.get(group).group().status();
+        return status.role() == RaftGroup.Role.FOLLOWER && status.leader() != nodes.self();
+    }
+
+    /// Returns the listener that reports a group's leadership changes to its dispatcher and to the
+    /// sessions that this node serves.
+    RaftGroup.LeadershipListener leadershipListener(int group, QueueDispatcher dispatcher) {
+        return new RaftGroup.LeadershipListener() {
+            @Override
+            public void onLeadershipGained(int term) {
+                terms.put(group, term);
+                dispatcher.onLeadershipGained();
+            }
+
+            @Override
+            public void onLeadershipLost(int term) {
+                dispatcher.onLeadershipLost();
+                RemoteQueueService remote = remoteQueues;
+                if (remote != null) {
+                    remote.onLeadershipLost(group);
+                }
+            }
+        };
+    }
+
+    /// See [DispatcherContext#awaitUnackedRecovery].
+    boolean awaitUnackedRecovery(int group, Runnable then) {
+        RemoteQueueService remote = remoteQueues;
+        return remote != null
+                && remote.awaitUnackedRecovery(group, terms.getOrDefault(group, 0), then);
+    }
+
+    /// Ticks the remote sessions. Returns whether more work is due soon. Ticker thread only.
+    boolean tick() {
+        RemoteQueueService remote = remoteQueues;
+        if (remote == null) {
+            return false;
+        }
+        boolean busy = remote.tick();
+        if (!nodes.isSingleNode()) {
+            hosted.all().forEach(hostedGroup -> enableLeaderForwarding(hostedGroup, remote));
+        }
+        return busy;
+    }
+
+    /// Sends client writes through the remote path as soon as another node could lead the group, so
+    /// that a leader change is transparent to clients.
+    private void enableLeaderForwarding(HostedQueueGroup hostedGroup, RemoteQueueService remote) {
+        int group = hostedGroup.id();
+        if (!isLocalOnly(group) && forwardingGroups.add(group)) {
+            hostedGroup.clientIngress().switchLog(remote.log(group));
+        }
+    }
+
+    @Override
+    public void close() {
+        RemoteQueueService remote = remoteQueues;
+        if (remote != null) {
+            remote.close();
+        }
+    }
+}
