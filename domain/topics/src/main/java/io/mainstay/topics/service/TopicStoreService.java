@@ -1,6 +1,5 @@
 package io.mainstay.topics.service;
 
-import io.mainstay.common.Check;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
@@ -15,20 +14,14 @@ import io.mainstay.topics.api.RecordSearch;
 import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicChangeOutcome;
-import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
 import io.mainstay.topics.api.TransactionalWrite;
-import io.mainstay.topics.batch.BatchPolicy;
-import io.mainstay.topics.batch.BatchValidator;
-import io.mainstay.topics.command.PartitionCommand.TransactionEnd;
 import io.mainstay.topics.command.PartitionCommandCodec;
 import io.mainstay.topics.coordinator.TransactionStateStore;
-import io.mainstay.topics.rules.BatchRules;
 import io.mainstay.topics.search.RecordSearcher;
 import io.mainstay.topics.search.TimestampSearch;
-import io.mainstay.topics.service.ProducerAppendHandler.Checks;
 import io.mainstay.topics.state.PartitionsMachine;
 import io.mainstay.topics.state.TopicsMachine;
 import io.mainstay.topics.view.BatchLocation;
@@ -48,13 +41,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 
-/// Implements [TopicStore] on this node's state machines.
+/// Implements [TopicStore] on this node's state machines. [PartitionAppender] writes records and
+/// [PartitionReader] reads them.
 public final class TopicStoreService implements TopicStore, AutoCloseable {
 
     private static final Duration TICK = Duration.ofSeconds(1);
@@ -78,17 +71,16 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     private final int node;
     private final TopicsMachine topics;
     private final WorkerPool codecs;
-    private final BatchValidationQueue validation;
+    private final PartitionAppender appender;
     private final Function<String, SortedMap<Integer, String>> remoteEndpoints;
     private final ReplicaTracker replicas;
     private final TopicChangeService changes;
     private final Map<Integer, PartitionRaftGroup> groups = new TreeMap<>();
-    private final Map<Integer, MinInSyncGuard> guards = new TreeMap<>();
+    private final PartitionGroupLookup lookup = new PartitionGroupLookup(groups);
     private final PartitionWatchers watches = new PartitionWatchers();
     private final PartitionReconciler reconciler;
     private final List<WorkerPool> workers = new ArrayList<>();
     private final PartitionReader reader;
-    private volatile @Nullable ProducerAppendHandler producers;
     private final Threads.Handle ticker;
     private final Threads.Handle retention;
     private final CompactionScheduler compaction;
@@ -112,7 +104,13 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
         this.node = hosted.nodeId();
         this.topics = topics;
         this.codecs = new WorkerPool(platform.threads(), "mainstay-codec", CODEC_THREADS);
-        this.validation = new BatchValidationQueue(codecs::submit, MAX_QUEUED_BYTES);
+        this.appender =
+                new PartitionAppender(
+                        platform,
+                        topics,
+                        lookup,
+                        replicas,
+                        new BatchValidationQueue(codecs::submit, MAX_QUEUED_BYTES));
         this.reconciler = new PartitionReconciler(groups, topics::view);
         this.changes =
                 new TopicChangeService(
@@ -127,9 +125,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
                     group.id(),
                     new PartitionRaftGroup(group, machine, reconciler::requestReconcile));
             machine.listener(this::onPartitionChanged);
-            MinInSyncGuard guard = new MinInSyncGuard(group, platform.clock());
-            guards.put(group.id(), guard);
-            group.followerAcks().listen(guard::poll);
+            appender.addGroup(group);
         }
         this.ticker = platform.threads().every("mainstay-log-timer", TICK, this::tick);
         this.retention =
@@ -148,7 +144,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     private void tick() {
         reconciler.reconcileIfNeeded();
         replicas.poll();
-        guards.values().forEach(MinInSyncGuard::poll);
+        appender.pollInSyncGuards();
     }
 
     /// Subscribes to leadership and topic changes.
@@ -205,7 +201,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
 
     /// Must be called before the first [#append].
     void setTransactionStore(TransactionStateStore transactionStore) {
-        producers = new ProducerAppendHandler(transactionStore);
+        appender.setTransactionStore(transactionStore);
     }
 
     /// Writes a transaction marker to a partition, whichever node leads it.
@@ -213,36 +209,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     /// @return whether the marker is durable, or the partition was deleted
     CompletableFuture<Boolean> endTransaction(
             long partition, long transaction, boolean commit, ByteBuffer marker) {
-        CompletableFuture<Boolean> done = new CompletableFuture<>();
-        TopicsView now = topics.view();
-        TopicView topic = now.topic(TopicView.numberOf(partition));
-        if (topic == null) {
-            done.complete(now.wasCreated(TopicView.numberOf(partition)));
-            return done;
-        }
-        PartitionRaftGroup group = localGroup(topic, TopicView.indexOf(partition));
-        Leadership leadership = group == null ? null : group.leadership();
-        if (group == null || leadership == null) {
-            done.complete(false);
-            return done;
-        }
-        ByteBuffer command =
-                PartitionCommandCodec.append(
-                        partition,
-                        leadership.epoch(),
-                        commit ? TransactionEnd.COMMIT : TransactionEnd.ABORT,
-                        marker);
-        // A producer that was fenced meanwhile has no transaction in the partition.
-        group.appendMarker(
-                command,
-                transaction,
-                outcome ->
-                        done.complete(
-                                outcome instanceof AppendOutcome.Stored
-                                        || outcome instanceof AppendOutcome.Duplicate
-                                        || (outcome instanceof AppendOutcome.Rejected rejected
-                                                && rejected.reason() == Reason.PRODUCER_FENCED)));
-        return done;
+        return appender.endTransaction(partition, transaction, commit, marker);
     }
 
     /// Runs a slow task, such as decompressing records, on a worker thread.
@@ -250,13 +217,8 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
         workers.getLast().submit(task);
     }
 
-    private @Nullable PartitionRaftGroup localGroup(TopicView topic, int partition) {
-        return topic.hasPartition(partition) ? groups.get(topic.raftGroups().get(partition)) : null;
-    }
-
     @Nullable PartitionRaftGroup ledGroup(TopicView topic, int partition) {
-        PartitionRaftGroup group = localGroup(topic, partition);
-        return group == null || !group.isLeader() ? null : group;
+        return lookup.ledGroup(topic, partition);
     }
 
     @Override
@@ -271,7 +233,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
 
     @Override
     public @Nullable PartitionOffsets localOffsets(TopicView topic, int partition) {
-        PartitionRaftGroup group = localGroup(topic, partition);
+        PartitionRaftGroup group = lookup.localGroup(topic, partition);
         PartitionView view =
                 group == null ? null : group.machine().partition(topic.partitionId(partition));
         return group == null || view == null
@@ -281,7 +243,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
 
     @Override
     public @Nullable Leadership leadership(TopicView topic, int partition) {
-        PartitionRaftGroup group = localGroup(topic, partition);
+        PartitionRaftGroup group = lookup.localGroup(topic, partition);
         return group == null ? null : group.leadership();
     }
 
@@ -298,158 +260,13 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
             @Nullable TransactionalWrite transaction,
             boolean minInSync,
             Consumer<AppendOutcome> done) {
-        Check.present(producers, "The transaction store is not set")
-                .onArrival(topic.partitionId(partition), batch);
-        Consumer<Consumer<AppendOutcome>> write =
-                then ->
-                        validate(
-                                topic,
-                                partition,
-                                batch,
-                                then,
-                                (valid, stored) ->
-                                        appendValid(topic, partition, valid, transaction, stored));
-        if (ledGroup(topic, partition) == null) {
-            done.accept(notLeaderRejection(topic, partition));
-        } else if (minInSync) {
-            appendWithMinInSync(topic, partition, write, done);
-        } else {
-            write.accept(done);
-        }
-    }
-
-    private void appendWithMinInSync(
-            TopicView topic,
-            int partition,
-            Consumer<Consumer<AppendOutcome>> write,
-            Consumer<AppendOutcome> done) {
-        Check.present(
-                        guards.get(topic.raftGroups().get(partition)),
-                        "The partition's raft group is not hosted on this node")
-                .append(topic, () -> replicas.inSyncReplicas(topic, partition).size(), write, done);
-    }
-
-    private void appendValid(
-            TopicView topic,
-            int partition,
-            ByteBuffer batch,
-            @Nullable TransactionalWrite transaction,
-            Consumer<AppendOutcome> done) {
-        Check.present(producers, "The transaction store is not set")
-                .append(
-                        topic.partitionId(partition),
-                        batch,
-                        transaction,
-                        (admitted, checks, then) -> write(topic, partition, admitted, checks, then),
-                        done);
-    }
-
-    /// Passes the batch to store to `next`, or the rejection to `done`, on any thread.
-    private void validate(
-            TopicView topic,
-            int partition,
-            ByteBuffer batch,
-            Consumer<AppendOutcome> done,
-            BiConsumer<ByteBuffer, Consumer<AppendOutcome>> next) {
-        int sentBytes = batch.remaining();
-        BatchPolicy policy = BatchPolicy.of(topic);
-        AppendOutcome rejected = BatchRules.validate(batch, policy.maxBatchBytes());
-        if (rejected != null) {
-            done.accept(rejected);
-            return;
-        }
-        validation.submit(
-                topic.partitionId(partition),
-                batch,
-                policy,
-                platform.clock().wallMs(),
-                result -> {
-                    switch (result) {
-                        case BatchValidator.Valid(ByteBuffer valid) ->
-                                next.accept(
-                                        valid, countingGrowth(valid.remaining() - sentBytes, done));
-                        case BatchValidator.Invalid(var rejection) -> done.accept(rejection);
-                    }
-                });
-    }
-
-    private Consumer<AppendOutcome> countingGrowth(int bytes, Consumer<AppendOutcome> done) {
-        if (bytes <= 0) {
-            return done;
-        }
-        validation.onExpanded(bytes);
-        return outcome -> {
-            validation.onExpanded(-bytes);
-            done.accept(outcome);
-        };
+        appender.append(topic, partition, batch, transaction, minInSync, done);
     }
 
     @Override
     public void appendOrForward(
             TopicView topic, int partition, ByteBuffer batch, Consumer<AppendOutcome> done) {
-        PartitionRaftGroup group = localGroup(topic, partition);
-        Leadership leadership = group == null ? null : group.leadership();
-        if (group == null || leadership == null) {
-            done.accept(notLeaderRejection(topic, partition));
-        } else {
-            appendWithMinInSync(
-                    topic,
-                    partition,
-                    then ->
-                            validate(
-                                    topic,
-                                    partition,
-                                    batch,
-                                    then,
-                                    (valid, stored) ->
-                                            write(
-                                                    group,
-                                                    leadership.epoch(),
-                                                    topic,
-                                                    partition,
-                                                    valid,
-                                                    null,
-                                                    stored)),
-                    done);
-        }
-    }
-
-    private static AppendOutcome.Rejected notLeaderRejection(TopicView topic, int partition) {
-        return topic.hasPartition(partition)
-                ? new AppendOutcome.Rejected(
-                        Reason.NOT_LEADER, "This node is not the leader of the partition")
-                : new AppendOutcome.Rejected(Reason.NO_PARTITION, "The partition does not exist");
-    }
-
-    private void write(
-            TopicView topic,
-            int partition,
-            ByteBuffer batch,
-            @Nullable Checks checks,
-            Consumer<AppendOutcome> done) {
-        PartitionRaftGroup group = ledGroup(topic, partition);
-        if (group == null) {
-            done.accept(notLeaderRejection(topic, partition));
-        } else {
-            write(group, group.leaderEpoch(), topic, partition, batch, checks, done);
-        }
-    }
-
-    private static void write(
-            PartitionRaftGroup group,
-            int leaderEpoch,
-            TopicView topic,
-            int partition,
-            ByteBuffer batch,
-            @Nullable Checks checks,
-            Consumer<AppendOutcome> done) {
-        group.append(
-                topic.partitionId(partition),
-                leaderEpoch,
-                batch,
-                topic.setting(TopicSetting.MESSAGE_TIMESTAMP_TYPE).equals("LogAppendTime"),
-                checks,
-                done);
+        appender.appendOrForward(topic, partition, batch, done);
     }
 
     @Override
@@ -462,7 +279,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
 
     @Override
     public void readLocal(ReadRequest read, Consumer<ReadOutcome> done) {
-        PartitionRaftGroup group = localGroup(read.topic(), read.partition());
+        PartitionRaftGroup group = lookup.localGroup(read.topic(), read.partition());
         if (group == null) {
             done.accept(new ReadOutcome.NoPartition());
         } else {
@@ -473,7 +290,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     @Override
     public CompletableFuture<Optional<TimedOffset>> offsetForTime(
             TopicView topic, int partition, long timeMs) {
-        PartitionRaftGroup group = localGroup(topic, partition);
+        PartitionRaftGroup group = lookup.localGroup(topic, partition);
         return group == null
                 ? CompletableFuture.completedFuture(Optional.empty())
                 : timestampSearch(group, topic.partitionId(partition)).first(timeMs);
@@ -482,7 +299,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     @Override
     public CompletableFuture<Optional<TimedOffset>> offsetOfMaxTimestamp(
             TopicView topic, int partition) {
-        PartitionRaftGroup group = localGroup(topic, partition);
+        PartitionRaftGroup group = lookup.localGroup(topic, partition);
         return group == null
                 ? CompletableFuture.completedFuture(Optional.empty())
                 : timestampSearch(group, topic.partitionId(partition)).highest();
@@ -498,7 +315,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
 
     @Override
     public long batchTimestamp(TopicView topic, int partition, long offset) {
-        PartitionRaftGroup group = localGroup(topic, partition);
+        PartitionRaftGroup group = lookup.localGroup(topic, partition);
         PartitionView view =
                 group == null ? null : group.machine().partition(topic.partitionId(partition));
         if (view == null || offset < view.start() || !view.isIndexedInHeap(offset)) {
