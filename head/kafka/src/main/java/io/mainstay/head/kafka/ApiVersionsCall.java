@@ -19,7 +19,11 @@ import java.util.Set;
 /// Handles ApiVersions, every client's first request, by listing the supported API keys and
 /// versions.
 record ApiVersionsCall(
-        KafkaRequestDispatcher dispatcher, ProducerTransactions transactions, int node) {
+        KafkaConfig config,
+        KafkaHandlerRegistry handlers,
+        KafkaVersionTable versionTable,
+        ProducerTransactions transactions,
+        int node) {
 
     /// Kafka's feature flags, each with the level that a node implements.
     private static final Map<String, Integer> FEATURES =
@@ -34,8 +38,7 @@ record ApiVersionsCall(
         // From version 5 on, a client may state which broker it expects at this address.
         ApiVersionsRequestData request = call.data(ApiVersionsRequestData.class);
         if (request.clusterId() != null
-                && !(request.clusterId().equals(dispatcher.config().clusterId())
-                        && request.nodeId() == node)) {
+                && !(request.clusterId().equals(config.clusterId()) && request.nodeId() == node)) {
             call.respond(
                     new ApiVersionsResponseData().setErrorCode(Errors.REBOOTSTRAP_REQUIRED.code()));
             return;
@@ -46,7 +49,7 @@ record ApiVersionsCall(
                         ? Errors.NONE
                         : Errors.UNSUPPORTED_VERSION;
         ApiVersionCollection versions = new ApiVersionCollection();
-        Set<ApiKeys> keys = EnumSet.copyOf(dispatcher.supportedKeys());
+        Set<ApiKeys> keys = EnumSet.copyOf(handlers.supportedKeys());
         keys.add(ApiKeys.SASL_HANDSHAKE);
         keys.add(ApiKeys.SASL_AUTHENTICATE);
         for (ApiKeys key : keys) {
@@ -59,7 +62,7 @@ record ApiVersionsCall(
                                             // these old versions, although it never sends them.
                                             ? ApiKeys.PRODUCE_API_VERSIONS_RESPONSE_MIN_VERSION
                                             : key.oldestVersion())
-                            .setMaxVersion(dispatcher.maxVersion(key)));
+                            .setMaxVersion(versionTable.maxVersion(key)));
         }
         ApiVersionsResponseData response =
                 new ApiVersionsResponseData().setErrorCode(error.code()).setApiKeys(versions);

@@ -11,14 +11,6 @@ import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.tcp.TcpLimits;
 import io.mainstay.head.tcp.TcpPort;
 import io.mainstay.head.tcp.TcpServer;
-import io.mainstay.topics.api.AclStore;
-import io.mainstay.topics.api.GroupSettingStore;
-import io.mainstay.topics.api.PartitionProducers;
-import io.mainstay.topics.api.ProducerTransactions;
-import io.mainstay.topics.api.QuotaStore;
-import io.mainstay.topics.api.ShareGroupDelivery;
-import io.mainstay.topics.api.TopicStore;
-import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,18 +46,7 @@ final class KafkaHead implements Head {
         KafkaHead head = new KafkaHead(server);
         AccessControl access = context.services().get(AccessControl.class);
         KafkaRequestDispatcher dispatcher =
-                new KafkaRequestDispatcher(
-                        config,
-                        context.services().get(TopicStore.class),
-                        context.services().get(ConsumerGroupCoordinator.class),
-                        context.services().get(ProducerTransactions.class),
-                        context.services().get(PartitionProducers.class),
-                        access,
-                        context.services().get(AclStore.class),
-                        context.services().get(QuotaStore.class),
-                        context.services().get(ShareGroupDelivery.class),
-                        context.services().get(GroupSettingStore.class),
-                        context.platform());
+                new KafkaRequestDispatcher(config, context.services(), context.platform());
         boolean started = false;
         try {
             for (KafkaListenerConfig listener : config.listeners()) {
