@@ -1,22 +1,15 @@
 package io.mainstay.head.base;
 
-import io.mainstay.platform.OperatorFile;
-
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
-import java.security.cert.CRL;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
-import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
@@ -30,10 +23,6 @@ import java.util.regex.Pattern;
 /// @param chain the chain, starting with the server's own certificate
 /// @param key the private key of the first certificate
 public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
-
-    /// Far above any real chain or key. Limits the read if the path points to a device or a log by
-    /// mistake.
-    private static final int MAX_BYTES = 1 << 20;
 
     private static final Pattern KEY =
             Pattern.compile("-----BEGIN ([A-Z ]*)PRIVATE KEY-----([^-]+)-----END");
@@ -64,7 +53,7 @@ public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
     /// @param key the configuration key, for error messages
     public static List<X509Certificate> readCertificates(String key, Path file)
             throws InvalidFileException {
-        byte[] bytes = read(key, file);
+        byte[] bytes = TlsFileReader.read(key, file);
         try {
             List<X509Certificate> chain =
                     CertificateFactory.getInstance("X.509")
@@ -81,58 +70,9 @@ public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
         throw new InvalidFileException(key, file, "contains no PEM certificate");
     }
 
-    /// Reads the certificate revocation lists (CRLs) of a PEM file, which must contain at least
-    /// one. Each must be signed by one of the CAs.
-    ///
-    /// @param key the configuration key, for error messages
-    public static List<X509CRL> readCrls(String key, Path file, List<X509Certificate> trustedCas)
-            throws InvalidFileException {
-        byte[] bytes = read(key, file);
-        List<X509CRL> crls;
-        try {
-            crls =
-                    CertificateFactory.getInstance("X.509")
-                            .generateCRLs(new ByteArrayInputStream(bytes))
-                            .stream()
-                            .map((CRL one) -> (X509CRL) one)
-                            .toList();
-        } catch (GeneralSecurityException malformed) {
-            throw new InvalidFileException(
-                    key, file, "contains no PEM certificate revocation list", malformed);
-        }
-        if (crls.isEmpty()) {
-            throw new InvalidFileException(
-                    key, file, "contains no PEM certificate revocation list");
-        }
-        for (X509CRL crl : crls) {
-            if (trustedCas.stream().noneMatch(ca -> hasSigned(ca, crl))) {
-                throw new InvalidFileException(
-                        key,
-                        file,
-                        "contains a revocation list from "
-                                + crl.getIssuerX500Principal()
-                                + ", which is not a trusted CA");
-            }
-        }
-        return crls;
-    }
-
-    private static boolean hasSigned(X509Certificate ca, X509CRL crl) {
-        if (!ca.getSubjectX500Principal().equals(crl.getIssuerX500Principal())) {
-            return false;
-        }
-        try {
-            crl.verify(ca.getPublicKey());
-            return true;
-        } catch (GeneralSecurityException invalidSignature) {
-            // Signed with an older key of the same CA, or by another issuer with the same name.
-            return false;
-        }
-    }
-
     private static PrivateKey key(String name, Path file, String algorithm)
             throws InvalidFileException {
-        String text = new String(read(name, file), StandardCharsets.ISO_8859_1);
+        String text = new String(TlsFileReader.read(name, file), StandardCharsets.ISO_8859_1);
         Matcher found = KEY.matcher(text);
         if (!found.find()) {
             throw new InvalidFileException(name, file, "contains no PEM private key");
@@ -175,22 +115,6 @@ public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
         } catch (GeneralSecurityException mismatch) {
             // Keys of different sizes or curves fail with an exception.
             return false;
-        }
-    }
-
-    private static byte[] read(String key, Path file) throws InvalidFileException {
-        try {
-            OperatorFile found = new OperatorFile(file);
-            if (found.isDirectory()) {
-                throw new InvalidFileException(key, file, "is a directory");
-            }
-            return found.read(MAX_BYTES);
-        } catch (NoSuchFileException missing) {
-            throw new InvalidFileException(key, file, "does not exist", missing);
-        } catch (AccessDeniedException denied) {
-            throw new InvalidFileException(key, file, "is not readable by this user", denied);
-        } catch (IOException e) {
-            throw new InvalidFileException(key, file, "cannot be read: " + e.getMessage(), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.mainstay.head.gateway;
 
+import io.mainstay.head.base.RevocationListReader;
 import io.mainstay.head.base.TlsKeyMaterial;
 
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,7 @@ final class ClientTrustManager extends X509ExtendedTrustManager {
                 trustManagerFor(certificates),
                 crls == null
                         ? List.of()
-                        : TlsKeyMaterial.readCrls(
+                        : RevocationListReader.read(
                                 GatewayHeadFactory.CLIENT_REVOKED.key(), crls, certificates));
     }
 

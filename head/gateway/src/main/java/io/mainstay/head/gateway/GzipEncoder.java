@@ -3,10 +3,13 @@ package io.mainstay.head.gateway;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufOutputStream;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.Unpooled;
 
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.zip.GZIPOutputStream;
 
 /// Compresses one body as it streams. Must be closed, because it holds off-heap memory.
@@ -70,6 +73,19 @@ final class GzipEncoder implements AutoCloseable {
             throw new UncheckedIOException(impossible);
         } finally {
             chunk.release();
+        }
+    }
+
+    /// Compresses a complete body.
+    static byte[] compressAll(byte[] body) {
+        try (GzipEncoder gzip = new GzipEncoder(PooledByteBufAllocator.DEFAULT, false)) {
+            BodyAggregator all = new BodyAggregator(Integer.MAX_VALUE);
+            for (ByteBuf part :
+                    List.of(gzip.compress(Unpooled.wrappedBuffer(body)), gzip.finish())) {
+                all.add(part);
+                part.release();
+            }
+            return all.bytes();
         }
     }
 

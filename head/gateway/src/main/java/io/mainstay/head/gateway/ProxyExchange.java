@@ -212,7 +212,7 @@ final class ProxyExchange implements RequestFilterChain.Listener {
         Route route = current.route();
         FilterContext call = current.call();
         if (route.cache() != null
-                && ResponseFilterChain.serveFromCache(writer, resources.cache(), route, call)) {
+                && CacheResponder.serveFromCache(writer, resources.cache(), route, call)) {
             complete(writer.status(), true);
             return;
         }
@@ -337,7 +337,7 @@ final class ProxyExchange implements RequestFilterChain.Listener {
 
     void fail(UpstreamFailure failure) {
         RouteContext current = routeContext;
-        if (current != null && ResponseFilterChain.serveStale(writer, resources.cache(), current)) {
+        if (current != null && CacheResponder.serveStale(writer, resources.cache(), current)) {
             complete(writer.status(), true);
             return;
         }

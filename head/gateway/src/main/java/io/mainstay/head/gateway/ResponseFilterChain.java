@@ -11,12 +11,10 @@ import io.mainstay.gateway.http.GatewayResponse;
 import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.gateway.route.Route;
 import io.mainstay.head.gateway.ResponseBodyEditor.UnreadableBodyException;
-import io.mainstay.head.gateway.ResponseCache.CachedResponse;
 import io.mainstay.head.gateway.http1.HopByHopHeaders;
 import io.mainstay.head.gateway.http1.ResponseHead;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,20 +24,18 @@ import java.util.List;
 /// needs all of it. Must be closed when the exchange ends.
 final class ResponseFilterChain implements AutoCloseable {
 
-    /// A copy of the response for the cache or the idempotency filter, collected while it streams
-    /// to the client.
-    private record ResponseCopy(int status, HeaderFields fields, BodyAggregator onBody) {}
-
     private final ResponseWriter writer;
     private final ResponseCache cache;
     private final Route route;
     private final FilterContext call;
-    private final @Nullable IdempotencyRecorder recorder;
+
+    /// `null` unless the idempotency filter waits for the response.
+    private final @Nullable IdempotentResponseCapture capture;
+
     private List<ResponseBodyFilter> changes = List.of();
     private @Nullable GatewayResponse heldResponse;
     private @Nullable BodyAggregator bodyToEdit;
     private @Nullable ResponseCopy cacheCopy;
-    private @Nullable ResponseCopy stored;
     private @Nullable GzipEncoder gzip;
 
     ResponseFilterChain(
@@ -48,73 +44,13 @@ final class ResponseFilterChain implements AutoCloseable {
         this.cache = cache;
         this.route = route;
         this.call = call;
-        this.recorder = call.takeRecorder();
-    }
-
-    /// Responds from the cache if it has a fresh entry. Returns whether it responded.
-    static boolean serveFromCache(
-            ResponseWriter writer, ResponseCache cache, Route route, FilterContext call) {
-        CacheFilter filter = route.cache();
-        if (filter == null
-                || !CacheFilter.isCacheableRequest(call.request())
-                || CacheFilter.requestsRevalidation(call.request())) {
-            return false;
-        }
-        return serveFromCache(writer, cache, route, call, filter, filter.ttlMs());
-    }
-
-    /// Responds with the last good response, if the route serves stale entries when its service
-    /// fails. Returns whether it responded.
-    static boolean serveStale(
-            ResponseWriter writer, ResponseCache cache, RouteContext routeContext) {
-        CacheFilter filter = routeContext.route().cache();
-        return filter != null
-                && filter.staleMs() > 0
-                && !writer.hasStarted()
-                && CacheFilter.isCacheableRequest(routeContext.call().request())
-                && serveFromCache(
-                        writer,
-                        cache,
-                        routeContext.route(),
-                        routeContext.call(),
-                        filter,
-                        filter.ttlMs() + filter.staleMs());
-    }
-
-    private static boolean serveFromCache(
-            ResponseWriter writer,
-            ResponseCache cache,
-            Route route,
-            FilterContext call,
-            CacheFilter filter,
-            long maxAgeMs) {
-        CacheKey key = call.cacheKey();
-        CachedResponse stored = key == null ? null : cache.find(route.id(), key, maxAgeMs);
-        if (stored == null) {
-            return false;
-        }
-        GatewayResponse response = stored.response();
-        // The cache holds the service's body, since a change may depend on the request.
-        byte[] body = stored.body();
-        List<ResponseBodyFilter> changes = ResponseBodyEditor.select(route.bodyFilters(), response);
-        if (body.length > 0 && !changes.isEmpty()) {
-            try {
-                body = ResponseBodyEditor.edit(changes, call, response, body);
-            } catch (UnreadableBodyException e) {
-                return false;
-            }
-        }
-        filter.setMaxAge(response, cache.ageMs(stored));
-        try (ResponseFilterChain chain = new ResponseFilterChain(writer, cache, route, call)) {
-            chain.applyFilters(response);
-            chain.writeFull(response, body);
-        }
-        return true;
+        IdempotencyRecorder recorder = call.takeRecorder();
+        this.capture = recorder == null ? null : new IdempotentResponseCapture(recorder, route);
     }
 
     /// Whether the idempotency filter waits for the response.
     boolean isRecorded() {
-        return recorder != null;
+        return capture != null;
     }
 
     void onHead(ResponseHead upstreamHead) {
@@ -144,12 +80,8 @@ final class ResponseFilterChain implements AutoCloseable {
             }
         }
         applyFilters(response);
-        if (recorder != null) {
-            stored =
-                    new ResponseCopy(
-                            response.status(),
-                            response.fields().copy(),
-                            new BodyAggregator(IdempotencyRecorder.MAX_BODY_BYTES));
+        if (capture != null) {
+            capture.onHead(response);
         }
         CompressFilter compressFilter = route.compress();
         if (compressFilter != null
@@ -172,7 +104,7 @@ final class ResponseFilterChain implements AutoCloseable {
         writer.writeHead(response, upstreamHead);
     }
 
-    private void applyFilters(GatewayResponse response) {
+    void applyFilters(GatewayResponse response) {
         filter(route, call, response);
     }
 
@@ -187,10 +119,10 @@ final class ResponseFilterChain implements AutoCloseable {
 
     void onBody(ByteBuf chunk) {
         if (cacheCopy != null) {
-            cacheCopy.onBody.add(chunk);
+            cacheCopy.body().add(chunk);
         }
-        if (stored != null) {
-            stored.onBody.add(chunk);
+        if (capture != null) {
+            capture.onBody(chunk);
         }
         if (bodyToEdit != null) {
             bodyToEdit.add(chunk);
@@ -212,8 +144,8 @@ final class ResponseFilterChain implements AutoCloseable {
         ResponseCopy copy = cacheCopy;
         CacheFilter filter = route.cache();
         CacheKey key = call.cacheKey();
-        if (copy != null && filter != null && key != null && !copy.onBody.isTooLong()) {
-            cache.put(route.id(), filter, key, copy.status, copy.fields, copy.onBody.bytes());
+        if (copy != null && filter != null && key != null && !copy.body().isTooLong()) {
+            cache.put(route.id(), filter, key, copy.status(), copy.fields(), copy.body().bytes());
         }
         GatewayResponse response = heldResponse;
         if (response != null && bodyToEdit != null) {
@@ -233,27 +165,25 @@ final class ResponseFilterChain implements AutoCloseable {
         if (gzip != null) {
             writer.writeBody(gzip.finish());
         }
-        if (stored != null) {
-            recordResponse(
-                    stored.status,
-                    stored.fields,
-                    stored.onBody.isTooLong() ? null : stored.onBody.bytes());
+        if (capture != null) {
+            capture.onComplete();
         }
         writer.finish(trailers);
         return "";
     }
 
     private String recordBadResponse(String error) {
-        if (recorder != null) {
-            recorder.onGatewayError(
-                    true, GatewayErrors.of(502, "bad-answer", "The service " + error, route.id()));
+        if (capture != null) {
+            capture.onBadResponse(error);
         }
         return error;
     }
 
     /// Writes a complete response, compressed if the route says so.
-    private void writeFull(GatewayResponse response, byte[] body) {
-        recordResponse(response.status(), response.fields(), body);
+    void writeFull(GatewayResponse response, byte[] body) {
+        if (capture != null) {
+            capture.recordResponse(response.status(), response.fields(), body);
+        }
         CompressFilter compressFilter = route.compress();
         byte[] sent = body;
         if (compressFilter != null
@@ -261,56 +191,16 @@ final class ResponseFilterChain implements AutoCloseable {
             response.fields().add("Vary", "Accept-Encoding");
             if (CompressFilter.acceptsGzip(call.request())) {
                 CompressFilter.markCompressed(response);
-                sent = compress(body);
+                sent = GzipEncoder.compressAll(body);
             }
         }
         writer.writeFull(response, sent);
     }
 
-    private static byte[] compress(byte[] body) {
-        try (GzipEncoder gzip = new GzipEncoder(PooledByteBufAllocator.DEFAULT, false)) {
-            BodyAggregator all = new BodyAggregator(Integer.MAX_VALUE);
-            for (ByteBuf part :
-                    List.of(gzip.compress(Unpooled.wrappedBuffer(body)), gzip.finish())) {
-                all.add(part);
-                part.release();
-            }
-            return all.bytes();
-        }
-    }
-
-    /// @param body the body, or `null` if it was too large
-    private void recordResponse(int status, HeaderFields fields, byte @Nullable [] body) {
-        if (recorder == null) {
-            return;
-        }
-        if (body != null && body.length <= IdempotencyRecorder.MAX_BODY_BYTES) {
-            HeaderFields headers = fields.copy();
-            headers.remove("content-length");
-            recorder.onServiceResponse(status, headers, body);
-        } else {
-            recorder.onGatewayError(
-                    true,
-                    GatewayErrors.of(
-                            409,
-                            "answer-not-kept",
-                            "The first request with this idempotency key received status "
-                                    + status
-                                    + ", but its response body was too large to store",
-                            route.id()));
-        }
-    }
-
     /// Handles a truncated response, whose outcome is unknown.
     void onTruncated() {
-        if (recorder != null) {
-            recorder.onGatewayError(
-                    true,
-                    GatewayErrors.of(
-                            502,
-                            "connection-closed",
-                            "The service closed the connection in the middle of its response",
-                            route.id()));
+        if (capture != null) {
+            capture.onTruncated();
         }
     }
 
