@@ -101,12 +101,14 @@ final class AdminCalls implements Handler<HttpServerRequest> {
         all.addAll(
                 new GatewayCalls(services.gateway(), services.registry(), services.clock())
                         .routes());
-        all.addAll(new TopicAdminCalls(services.logs(), services.groups()).routes());
+        all.addAll(new TopicAdminCalls(services.logs()).routes());
+        all.addAll(new ConsumerGroupAdminCalls(services.logs(), services.groups()).routes());
         CoordinationRouteFactory coordination = new CoordinationRouteFactory(services.trees());
         all.addAll(new ZnodeCalls().routes(coordination));
         all.addAll(new ZnodeTransferCalls().routes(coordination));
         all.addAll(new LockAndCounterCalls().routes(coordination));
         all.addAll(new BarrierCalls().routes(coordination));
+        all.addAll(new GroupMembershipCalls().routes(coordination));
         all.addAll(new IdCalls().routes(coordination));
         all.addAll(new BloomFilterCalls().routes(coordination));
         all.addAll(new CacheCalls().routes(coordination));
