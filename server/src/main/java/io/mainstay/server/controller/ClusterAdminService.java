@@ -38,7 +38,8 @@ public final class ClusterAdminService implements ClusterAdmin {
     private final boolean loopback;
     private final ClusterStatusCollector collector;
     private final IntFunction<List<String>> singleReplicaQueues;
-    private final ReplaceAndRebalanceHandler operations;
+    private final NodeReplacementHandler replacements;
+    private final LeaderRebalanceHandler rebalances;
     private final ReplicaMoveHandler replicaMoves;
 
     /// @param address this node's peer address, used if an invitation names no port
@@ -60,7 +61,8 @@ public final class ClusterAdminService implements ClusterAdmin {
         this.loopback = loopback;
         this.collector = collector;
         this.singleReplicaQueues = singleReplicaQueues;
-        this.operations = new ReplaceAndRebalanceHandler(cluster, collector, singleReplicaQueues);
+        this.replacements = new NodeReplacementHandler(cluster, collector, singleReplicaQueues);
+        this.rebalances = new LeaderRebalanceHandler(cluster, collector);
         this.replicaMoves = new ReplicaMoveHandler(cluster, collector);
     }
 
@@ -94,7 +96,7 @@ public final class ClusterAdminService implements ClusterAdmin {
                                 fields.put("clockMs", now.clockOffsetsMs().getOrDefault(node, 0L));
                             }
                             fields.put("mayStop", now.canStop(node));
-                            fields.put("stopSentence", now.stopMessage(node));
+                            fields.put("stopSentence", now.messages().stopMessage(node));
                             ClusterMember member = cluster.members().byNode().get(node);
                             if (member != null) {
                                 fields.put("address", member.address());
@@ -119,11 +121,11 @@ public final class ClusterAdminService implements ClusterAdmin {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("cluster", groups.clusterId());
         fields.put("state", now.state().name());
-        fields.put("verdict", now.summary());
-        fields.put("clocks", now.clockSkewMessage());
+        fields.put("verdict", now.messages().summary());
+        fields.put("clocks", now.messages().clockSkewMessage());
         Map<Integer, String> zones = new TreeMap<>();
         cluster.members().byNode().forEach((node, member) -> zones.put(node, member.zone()));
-        fields.put("zones", now.zoneMessage(zones));
+        fields.put("zones", now.messages().zoneMessage(zones));
         ReplicaMoveProgress progress =
                 ReplicaMoveProgress.of(now, cluster.members().byNode().values());
         fields.put("moving", progress == null ? "" : progress.describe());
@@ -145,7 +147,7 @@ public final class ClusterAdminService implements ClusterAdmin {
                                     "mayStop",
                                     now.canStop(nodeId),
                                     "sentence",
-                                    now.stopMessage(nodeId));
+                                    now.messages().stopMessage(nodeId));
                         });
     }
 
@@ -318,19 +320,19 @@ public final class ClusterAdminService implements ClusterAdmin {
 
     @Override
     public CompletionStage<Map<String, Object>> planReplacement(String node) {
-        return operations.planReplacement(node);
+        return replacements.planReplacement(node);
     }
 
     @Override
     public CompletionStage<Map<String, Object>> replace(
             String node, boolean cancel, boolean allowDataLoss) {
-        return operations.replace(node, cancel, allowDataLoss);
+        return replacements.replace(node, cancel, allowDataLoss);
     }
 
     @Override
     public CompletionStage<Map<String, Object>> rebalance(
             Duration sampleTime, boolean roundRobin, boolean dryRun) {
-        return operations.rebalance(sampleTime, roundRobin, dryRun);
+        return rebalances.rebalance(sampleTime, roundRobin, dryRun);
     }
 
     @Override

@@ -42,7 +42,7 @@ public record NodeRemovalPlan(String problem, boolean losesData, List<String> st
         if (!now.canStop(node)) {
             return rejected(
                     "Without %s the cluster would lose its quorum, since %s."
-                            .formatted(name, now.quorumLossReason(node)));
+                            .formatted(name, now.messages().quorumLossReason(node)));
         }
         List<RaftGroupReport> all = List.copyOf(now.groups().values());
         long votes = all.stream().filter(group -> group.voters().contains(node)).count();

@@ -42,7 +42,7 @@ record NodeReplacementPlan(
                             .formatted(leaving.getFirst()));
         }
         if (now.state() == ClusterStatusSnapshot.State.HALTED) {
-            return rejected(now.summary());
+            return rejected(now.messages().summary());
         }
         int minRemainingNodes =
                 members.stream()

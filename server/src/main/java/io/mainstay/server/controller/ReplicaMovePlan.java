@@ -207,6 +207,7 @@ record ReplicaMovePlan(String problem, List<Move> moves) {
         // An impaired node is a reason to move, not to wait.
         return now.with(now.caughtUp(), Map.of()).state() == ClusterStatusSnapshot.State.HEALTHY
                 ? ""
-                : "Replicas can move only while all nodes are up and in sync. " + now.summary();
+                : "Replicas can move only while all nodes are up and in sync. "
+                        + now.messages().summary();
     }
 }

@@ -23,7 +23,7 @@ public final class ClockSkewMonitor {
         skewMessage =
                 cluster.members().byNode().size() < 2
                         ? ""
-                        : collector.collectOnce().join().clockSkewMessage();
+                        : collector.collectOnce().join().messages().clockSkewMessage();
     }
 
     /// Returns a message that names the skewed clocks; empty if none is known.

@@ -3,17 +3,14 @@ package io.mainstay.server.health;
 import io.mainstay.kernel.cluster.Impairment;
 import io.mainstay.kernel.peer.NodeDisplayNames;
 
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 
-/// The status of the cluster at one moment, as reported by its nodes. Derives health, fault
-/// tolerance and whether a node can be stopped.
+/// The status of the cluster at one moment, as reported by its nodes. [ClusterQuorum] derives its
+/// fault tolerance, and [ClusterStatusMessages] describes it to the operator.
 ///
 /// @param names the names of all nodes, by node id
 /// @param reports the reports of the nodes that responded, by node id
@@ -64,9 +61,6 @@ public record ClusterStatusSnapshot(
                 });
         return new ClusterStatusSnapshot(names, groupReports, clockOffsetsMs, bytes, capacities);
     }
-
-    /// A synchronized clock never drifts this far.
-    private static final long MAX_CLOCK_SKEW_MS = 1_000;
 
     /// Returns each raft group as reported by its leader, or else by the node with the highest
     /// term.
@@ -154,16 +148,6 @@ public record ClusterStatusSnapshot(
         return (int) groups().values().stream().filter(group -> group.leader() == node).count();
     }
 
-    /// Returns how many more voters the group can lose after losing `without`. A negative result
-    /// means that it has no quorum.
-    private int faultTolerance(RaftGroupReport group, Set<Integer> without) {
-        long inSync =
-                group.voters().stream()
-                        .filter(voter -> !without.contains(voter) && isInSync(voter, group))
-                        .count();
-        return (int) inSync - (group.voters().size() / 2 + 1);
-    }
-
     /// Whether a node has applied everything that the group's leader had applied when this snapshot
     /// was taken, either then or shortly afterwards.
     public boolean isInSync(int node, RaftGroupReport group) {
@@ -190,20 +174,6 @@ public record ClusterStatusSnapshot(
         return lagging;
     }
 
-    /// Returns the groups that the whole cluster depends on: the registry, the cluster metadata,
-    /// and the replicated data groups.
-    private Collection<RaftGroupReport> sharedGroups() {
-        return groups().values().stream()
-                .filter(group -> !group.isDataGroup() || group.voters().size() > 1)
-                .toList();
-    }
-
-    /// Whether any data group has a single voter.
-    private boolean hasUnreplicatedDataGroups() {
-        return groups().values().stream()
-                .anyMatch(group -> group.isDataGroup() && group.voters().size() == 1);
-    }
-
     public String name(int node) {
         return NodeDisplayNames.display(names, node);
     }
@@ -212,43 +182,6 @@ public record ClusterStatusSnapshot(
     public static String commandLineName(Map<Integer, String> names, int node) {
         String name = NodeDisplayNames.display(names, node);
         return name.matches("\\w[\\w.-]*") ? name : Integer.toString(node);
-    }
-
-    /// Returns a message that names the skewed clocks; empty if there are none.
-    public String clockSkewMessage() {
-        String skewed =
-                clockOffsetsMs.entrySet().stream()
-                        .filter(each -> Math.abs(each.getValue()) > MAX_CLOCK_SKEW_MS)
-                        .map(
-                                each ->
-                                        "%s is %.1f s %s"
-                                                .formatted(
-                                                        name(each.getKey()),
-                                                        Math.abs(each.getValue()) / 1_000.0,
-                                                        each.getValue() > 0 ? "ahead" : "behind"))
-                        .collect(Collectors.joining(", "));
-        return skewed.isEmpty() ? "" : "Clock skew: %s.".formatted(skewed);
-    }
-
-    private String describeUnavailable() {
-        List<String> unreachable =
-                names.keySet().stream()
-                        .filter(node -> !reports.containsKey(node))
-                        .map(this::name)
-                        .toList();
-        if (unreachable.isEmpty()) {
-            String behind =
-                    lagging().stream()
-                            .map(Replica::node)
-                            .distinct()
-                            .sorted()
-                            .map(this::name)
-                            .collect(Collectors.joining(", "));
-            return behind.isEmpty() ? "a node was just removed" : behind + " has not caught up yet";
-        }
-        return String.join(", ", unreachable)
-                + (unreachable.size() == 1 ? " is" : " are")
-                + " unreachable";
     }
 
     /// The health of the cluster, relative to what its size allows.
@@ -262,185 +195,22 @@ public record ClusterStatusSnapshot(
     }
 
     public State state() {
-        if (!haltedGroups().isEmpty()) {
+        ClusterQuorum quorum = new ClusterQuorum(this);
+        if (!quorum.haltedGroups().isEmpty()) {
             return State.HALTED;
         }
         boolean complete = reports.keySet().containsAll(names.keySet());
-        boolean fullyRedundant = names.size() <= 2 && !hasRemovedVoter() || faultTolerance() > 0;
+        boolean fullyRedundant =
+                names.size() <= 2 && !quorum.hasRemovedVoter() || quorum.faultTolerance() > 0;
         return complete && fullyRedundant && impairments.isEmpty() ? State.HEALTHY : State.DEGRADED;
-    }
-
-    /// Whether a removed node is still a voter in some group, which is briefly the case after a
-    /// removal.
-    private boolean hasRemovedVoter() {
-        return sharedGroups().stream()
-                .anyMatch(group -> !names.keySet().containsAll(group.voters()));
-    }
-
-    private List<RaftGroupReport> haltedGroups() {
-        return sharedGroups().stream()
-                .filter(group -> faultTolerance(group, Set.of()) < 0)
-                .toList();
-    }
-
-    /// Returns how many arbitrary nodes can fail.
-    private int faultTolerance() {
-        return faultTolerance(sharedGroups());
-    }
-
-    private int faultTolerance(Collection<RaftGroupReport> groups) {
-        return groups.stream().mapToInt(group -> faultTolerance(group, Set.of())).min().orElse(0);
-    }
-
-    /// Returns how many nodes without data replicas can fail.
-    private int nonDataFaultTolerance() {
-        return faultTolerance(
-                sharedGroups().stream().filter(group -> !group.isDataGroup()).toList());
-    }
-
-    /// Describes what is unavailable, as the first half of a message.
-    private String describeHalted(List<RaftGroupReport> halted) {
-        if (halted.size() == sharedGroups().size()) {
-            return "The cluster has no quorum";
-        }
-        return halted.stream().allMatch(RaftGroupReport::isDataGroup)
-                ? "Durable queues, topics and transactions have no quorum"
-                : "No quorum in "
-                        + halted.stream()
-                                .map(RaftGroupReport::name)
-                                .collect(Collectors.joining(", "));
-    }
-
-    /// Describes the fault tolerance and names the impaired nodes.
-    public String summary() {
-        StringBuilder text = new StringBuilder(faultToleranceSummary());
-        impairments.forEach(
-                (node, item) ->
-                        text.append(" " + name(node) + " is " + Impairment.describe(item) + "."));
-        return text.toString();
-    }
-
-    private String faultToleranceSummary() {
-        List<RaftGroupReport> halted = haltedGroups();
-        if (!halted.isEmpty()) {
-            return "%s: %s. Start the nodes that are down."
-                    .formatted(describeHalted(halted), describeUnavailable());
-        }
-        int tolerance = faultTolerance();
-        if (names.size() == 1) {
-            return "One node: its data is lost if its machine fails. Add nodes with mainstay cluster invite.";
-        }
-        if (names.size() == 2 && !hasRemovedVoter()) {
-            String first =
-                    sharedGroups().stream()
-                            .flatMap(group -> group.voters().stream())
-                            .distinct()
-                            .map(this::name)
-                            .collect(Collectors.joining(", "));
-            return "Two nodes: without %s the cluster accepts no writes, and the latest changes may be lost with it. Add a third node."
-                    .formatted(first);
-        }
-        int nonDataTolerance = nonDataFaultTolerance();
-        if (tolerance == 0) {
-            return "%s may be lost at this moment: %s."
-                    .formatted(
-                            nonDataTolerance > 0 ? "No node with data replicas" : "No node",
-                            describeUnavailable());
-        }
-        return (tolerance == 1
-                        ? "Any one node may be lost%s."
-                                .formatted(
-                                        nonDataTolerance > 1
-                                                ? ", or two if one of them has no data replicas"
-                                                : "")
-                        : "Any %d nodes may be lost.".formatted(tolerance))
-                + (hasUnreplicatedDataGroups() ? " Queues are not replicated." : "");
     }
 
     /// Whether all shared groups keep their quorum without the node.
     public boolean canStop(int node) {
-        return names.size() > 1 && canStop(Set.of(node));
+        return names.size() > 1 && new ClusterQuorum(this).canStop(Set.of(node));
     }
 
-    private boolean canStop(Set<Integer> nodes) {
-        return sharedGroups().stream().allMatch(group -> faultTolerance(group, nodes) >= 0);
-    }
-
-    /// The voters that are low on disk and that a majority would need without `node`. The groups
-    /// would continue, but only until those disks are full.
-    private List<Integer> neededLowDisks(int node) {
-        Set<Integer> low = new TreeSet<>(impairments.keySet());
-        low.removeIf(each -> each == node || !isDiskLow(each));
-        Set<Integer> without = new TreeSet<>(low);
-        without.add(node);
-        return canStop(without) ? List.of() : List.copyOf(low);
-    }
-
-    /// Returns a message on whether the cluster survives the loss of a whole zone. Empty if fewer
-    /// than two zones have names, or if a quorum is already lost.
-    ///
-    /// @param zones the zone by node id
-    public String zoneMessage(Map<Integer, String> zones) {
-        Map<String, Set<Integer>> nodes = new TreeMap<>();
-        zones.forEach(
-                (node, zone) -> {
-                    if (!zone.isEmpty()) {
-                        nodes.computeIfAbsent(zone, first -> new TreeSet<>()).add(node);
-                    }
-                });
-        if (nodes.size() < 2 || !haltedGroups().isEmpty()) {
-            return "";
-        }
-        List<String> needed =
-                nodes.entrySet().stream()
-                        .filter(zone -> !canStop(zone.getValue()))
-                        .map(
-                                zone ->
-                                        "%s (%s)"
-                                                .formatted(
-                                                        zone.getKey(),
-                                                        zone.getValue().stream()
-                                                                .map(this::name)
-                                                                .collect(Collectors.joining(", "))))
-                        .toList();
-        return needed.isEmpty()
-                ? "Any one zone may be lost."
-                : "Losing one of these zones would lose the quorum: %s."
-                        .formatted(String.join("; ", needed));
-    }
-
-    /// Returns a message that says whether the node can be stopped.
-    public String stopMessage(int node) {
-        if (names.size() == 1) {
-            return "No: %s is the only node.".formatted(name(node));
-        }
-        if (canStop(node)) {
-            boolean queues =
-                    groups().values().stream()
-                            .anyMatch(
-                                    group ->
-                                            group.isDataGroup()
-                                                    && group.voters().equals(List.of(node)));
-            String low =
-                    neededLowDisks(node).stream().map(this::name).collect(Collectors.joining(", "));
-            return "Yes: the cluster keeps running without %s.%s%s"
-                    .formatted(
-                            name(node),
-                            queues ? " Its queues are unavailable until it is back." : "",
-                            low.isEmpty()
-                                    ? ""
-                                    : " The cluster then depends on "
-                                            + low
-                                            + ", which is low on disk.");
-        }
-        return "No: without %s the cluster would lose its quorum, since %s."
-                .formatted(name(node), quorumLossReason(node));
-    }
-
-    /// Explains why the cluster would lose its quorum without the node.
-    public String quorumLossReason(int node) {
-        boolean onlyVoter =
-                sharedGroups().stream().anyMatch(group -> group.voters().equals(List.of(node)));
-        return onlyVoter ? "it is the only voter" : describeUnavailable();
+    public ClusterStatusMessages messages() {
+        return new ClusterStatusMessages(this);
     }
 }

@@ -47,17 +47,17 @@ class ClusterStatusSnapshotTest {
     void singleNodeCannotStop() {
         ClusterStatusSnapshot one = snapshot(1, List.of(1), 1);
         assertThat(one.canStop(1)).isFalse();
-        assertThat(one.stopMessage(1)).isEqualTo("No: n1 is the only node.");
-        assertThat(one.summary()).startsWith("One node:");
+        assertThat(one.messages().stopMessage(1)).isEqualTo("No: n1 is the only node.");
+        assertThat(one.messages().summary()).startsWith("One node:");
     }
 
     @Test
     void secondOfTwoNodesCanStop() {
         ClusterStatusSnapshot two = snapshot(2, List.of(1), 1, 2);
         assertThat(two.canStop(1)).isFalse();
-        assertThat(two.stopMessage(1)).contains("it is the only voter");
+        assertThat(two.messages().stopMessage(1)).contains("it is the only voter");
         assertThat(two.canStop(2)).isTrue();
-        assertThat(two.summary()).startsWith("Two nodes: without n1");
+        assertThat(two.messages().summary()).startsWith("Two nodes: without n1");
         assertThat(two.state())
                 .as("as safe as two can be")
                 .isEqualTo(ClusterStatusSnapshot.State.HEALTHY);
@@ -66,9 +66,9 @@ class ClusterStatusSnapshotTest {
     @Test
     void removedNodeBrieflyRemainsAVoter() {
         ClusterStatusSnapshot two = snapshot(2, List.of(1, 2, 3), 1, 2);
-        assertThat(two.summary())
+        assertThat(two.messages().summary())
                 .isEqualTo("No node may be lost at this moment: a node was just removed.");
-        assertThat(two.stopMessage(2)).endsWith("since a node was just removed.");
+        assertThat(two.messages().stopMessage(2)).endsWith("since a node was just removed.");
         assertThat(two.state()).isEqualTo(ClusterStatusSnapshot.State.DEGRADED);
     }
 
@@ -76,16 +76,17 @@ class ClusterStatusSnapshotTest {
     void anyOfThreeNodesCanStopWhileAllAreUp() {
         ClusterStatusSnapshot three = snapshot(3, List.of(1, 2, 3), 1, 2, 3);
         assertThat(List.of(1, 2, 3)).allMatch(three::canStop);
-        assertThat(three.stopMessage(1)).contains("Its queues are unavailable");
-        assertThat(three.stopMessage(2)).doesNotContain("queues");
-        assertThat(three.summary()).startsWith("Any one node may be lost");
+        assertThat(three.messages().stopMessage(1)).contains("Its queues are unavailable");
+        assertThat(three.messages().stopMessage(2)).doesNotContain("queues");
+        assertThat(three.messages().summary()).startsWith("Any one node may be lost");
         ClusterStatusSnapshot two = snapshot(3, List.of(1, 2, 3), 1, 3);
         assertThat(two.canStop(1)).isFalse();
         assertThat(two.canStop(2)).as("it is away already").isTrue();
-        assertThat(two.stopMessage(3)).contains("n2 is unreachable");
-        assertThat(two.summary()).startsWith("No node may be lost at this moment: n2");
+        assertThat(two.messages().stopMessage(3)).contains("n2 is unreachable");
+        assertThat(two.messages().summary()).startsWith("No node may be lost at this moment: n2");
         ClusterStatusSnapshot one = snapshot(3, List.of(1, 2, 3), 1);
-        assertThat(one.summary()).startsWith("The cluster has no quorum: n2, n3 are unreachable");
+        assertThat(one.messages().summary())
+                .startsWith("The cluster has no quorum: n2, n3 are unreachable");
         assertThat(three.state()).isEqualTo(ClusterStatusSnapshot.State.HEALTHY);
         assertThat(two.state()).isEqualTo(ClusterStatusSnapshot.State.DEGRADED);
         assertThat(one.state()).isEqualTo(ClusterStatusSnapshot.State.HALTED);
@@ -109,15 +110,15 @@ class ClusterStatusSnapshotTest {
 
     @Test
     void twoOfFiveCanFailUnlessBothHaveDataReplicas() {
-        assertThat(five(1, 2, 3, 4, 5).summary())
+        assertThat(five(1, 2, 3, 4, 5).messages().summary())
                 .isEqualTo("Any one node may be lost, or two if one of them has no data replicas.");
         ClusterStatusSnapshot four = five(1, 3, 4, 5);
-        assertThat(four.summary())
+        assertThat(four.messages().summary())
                 .isEqualTo(
                         "No node with data replicas may be lost at this moment: n2 is unreachable.");
         assertThat(four.canStop(5)).isTrue();
         assertThat(four.canStop(3)).isFalse();
-        assertThat(five(1, 4, 5).summary())
+        assertThat(five(1, 4, 5).messages().summary())
                 .startsWith("Durable queues, topics and transactions have no quorum: n2, n3");
     }
 
@@ -129,12 +130,12 @@ class ClusterStatusSnapshotTest {
         ClusterStatusSnapshot late =
                 new ClusterStatusSnapshot(
                         all.names(), reports, Map.of(2, 12_345L), Map.of(), Map.of());
-        assertThat(late.clockSkewMessage()).contains("n2 is 12.3 s ahead");
-        assertThat(all.clockSkewMessage()).isEmpty();
+        assertThat(late.messages().clockSkewMessage()).contains("n2 is 12.3 s ahead");
+        assertThat(all.messages().clockSkewMessage()).isEmpty();
         assertThat(late.lag(3)).isEqualTo(15_000);
         assertThat(late.lag(2)).isZero();
         assertThat(late.canStop(2)).isFalse();
-        assertThat(late.stopMessage(2)).contains("has not caught up yet");
+        assertThat(late.messages().stopMessage(2)).contains("has not caught up yet");
         assertThat(late.canStop(3)).isTrue();
     }
 
@@ -146,7 +147,9 @@ class ClusterStatusSnapshotTest {
         ClusterStatusSnapshot late =
                 new ClusterStatusSnapshot(all.names(), reports, Map.of(), Map.of(), Map.of());
 
-        assertThat(late.stopMessage(2)).startsWith("No").contains("n3 has not caught up yet");
+        assertThat(late.messages().stopMessage(2))
+                .startsWith("No")
+                .contains("n3 has not caught up yet");
         assertThat(late.with(late.lagging(), Map.of()).canStop(2)).isTrue();
     }
 
@@ -157,21 +160,21 @@ class ClusterStatusSnapshotTest {
                         .with(Set.of(), Map.of(3, Set.of(Impairment.DISK_LOW)));
 
         assertThat(low.state()).isEqualTo(ClusterStatusSnapshot.State.DEGRADED);
-        assertThat(low.summary())
+        assertThat(low.messages().summary())
                 .startsWith("Any one node may be lost.")
                 .endsWith(" n3 is low on disk.");
-        assertThat(low.stopMessage(2))
+        assertThat(low.messages().stopMessage(2))
                 .endsWith("The cluster then depends on n3, which is low on disk.");
-        assertThat(low.stopMessage(3)).doesNotContain("depend");
+        assertThat(low.messages().stopMessage(3)).doesNotContain("depend");
     }
 
     @Test
     void criticalZoneIsReported() {
         ClusterStatusSnapshot three = snapshot(3, List.of(1, 2, 3), 1, 2, 3);
-        assertThat(three.zoneMessage(Map.of(1, "", 2, "", 3, ""))).isEmpty();
-        assertThat(three.zoneMessage(Map.of(1, "a", 2, "b", 3, "c")))
+        assertThat(three.messages().zoneMessage(Map.of(1, "", 2, "", 3, ""))).isEmpty();
+        assertThat(three.messages().zoneMessage(Map.of(1, "a", 2, "b", 3, "c")))
                 .isEqualTo("Any one zone may be lost.");
-        assertThat(three.zoneMessage(Map.of(1, "a", 2, "b", 3, "b")))
+        assertThat(three.messages().zoneMessage(Map.of(1, "a", 2, "b", 3, "b")))
                 .endsWith("quorum: b (n2, n3).");
     }
 
