@@ -105,7 +105,7 @@ public final class MainstayClient implements AutoCloseable {
             return;
         }
         if (loop.isCurrent()) {
-            ThreadLoop.daemon("mainstay-goodbye").newThread(this::shutDown).start();
+            ThreadLoop.daemon("mainstay-shutdown").newThread(this::shutDown).start();
         } else {
             shutDown();
         }

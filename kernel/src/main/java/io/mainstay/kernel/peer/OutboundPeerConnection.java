@@ -150,7 +150,7 @@ final class OutboundPeerConnection {
             return;
         }
         // DNS may be slow, and all peers share the event loop.
-        threads.start("mainstay-names", this::resolve);
+        threads.start("mainstay-dns", this::resolve);
     }
 
     private void resolve() {

@@ -46,7 +46,7 @@ final class QueueStatsRegistry implements AutoCloseable {
         RemoteQueueStatsCache readerStats = streamReaderStats.startClusterSync(rpc);
         statsTicker =
                 threads.every(
-                        "mainstay-far-figures",
+                        "mainstay-remote-stats",
                         STATS_POLL_INTERVAL,
                         () -> {
                             queueStats.refresh();

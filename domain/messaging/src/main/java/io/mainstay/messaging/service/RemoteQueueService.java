@@ -62,7 +62,7 @@ final class RemoteQueueService implements AutoCloseable {
             Platform platform) {
         LongSupplier nowMs = () -> TimeUnit.NANOSECONDS.toMillis(platform.clock().nanoTime());
         this.uploads = new UploadIdGenerator(platform.random().nextLong());
-        this.worker = new WorkerPool(platform.threads(), "mainstay-far-queues", 1);
+        this.worker = new WorkerPool(platform.threads(), "mainstay-remote-queues", 1);
         RpcSessionLink link =
                 new RpcSessionLink(self, calls, kind, platform.random()::nextLong, nowMs);
         this.remoteSessions =
@@ -73,7 +73,7 @@ final class RemoteQueueService implements AutoCloseable {
                 new ServedSessionManager(
                         link, localQueues, worker::submit, nowMs, remoteSessions, unackedRecovery);
         link.serve(remoteSessions, servedSessions);
-        this.pings = platform.threads().every("mainstay-far-pings", PING_INTERVAL, link::tick);
+        this.pings = platform.threads().every("mainstay-remote-pings", PING_INTERVAL, link::tick);
     }
 
     /// Sets the callback that requests a [#tick] within milliseconds when a client starts to wait

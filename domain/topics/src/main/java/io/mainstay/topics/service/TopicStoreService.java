@@ -116,7 +116,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
                 new TopicChangeService(
                         platform, hosted.meta(), topics, formatLevel, reconciler, replicas);
         for (int i = 1; i <= READERS; i++) {
-            workers.add(new WorkerPool(platform.threads(), "mainstay-log-reader-" + i, 1));
+            workers.add(new WorkerPool(platform.threads(), "mainstay-topic-reader-" + i, 1));
         }
         this.reader = new PartitionReader(workers, new ReadFailureLogger(platform.clock()));
         for (RaftGroup group : hosted.hosted(GroupKind.DATA)) {
@@ -127,18 +127,18 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
             machine.listener(this::onPartitionChanged);
             appender.addGroup(group);
         }
-        this.ticker = platform.threads().every("mainstay-log-timer", TICK, this::tick);
+        this.ticker = platform.threads().every("mainstay-topic-timer", TICK, this::tick);
         this.retention =
                 platform.threads()
                         .every(
-                                "mainstay-log-retention",
+                                "mainstay-topic-retention",
                                 RETENTION_INTERVAL,
                                 new RetentionEnforcer(groups, topics::view, changes::storeMarks)
                                         ::run);
         this.compaction = new CompactionScheduler(groups, topics::view);
         this.compactionTask =
                 platform.threads()
-                        .every("mainstay-log-compaction", COMPACTION_INTERVAL, compaction::run);
+                        .every("mainstay-topic-compaction", COMPACTION_INTERVAL, compaction::run);
     }
 
     private void tick() {

@@ -60,7 +60,7 @@ public final class EurekaHead implements Head {
                         writes);
         WebServer server = WebServer.start(vertx, config.web(), calls);
         Handle cacheSweep =
-                platform.threads().every("eureka-forms", CACHE_SWEEP_INTERVAL, caches::evictIdle);
+                platform.threads().every("eureka-caches", CACHE_SWEEP_INTERVAL, caches::evictIdle);
         return new EurekaHead(server, config.web().endpoint(server.port()), cacheSweep);
     }
 

@@ -97,7 +97,7 @@ final class GatewayHead implements Head {
         this.periodicTask =
                 context.platform()
                         .threads()
-                        .every("gateway-look", CHECK_INTERVAL, this::runPeriodicTasks);
+                        .every("gateway-timer", CHECK_INTERVAL, this::runPeriodicTasks);
     }
 
     private void runPeriodicTasks() {

@@ -300,7 +300,7 @@ public final class SnapshotFetcher {
         // Send no request until the task has finished.
         nextAt = group.clock().nanoTime() + Long.MAX_VALUE / 4;
         threads.start(
-                "mainstay-intake",
+                "mainstay-fetch",
                 () -> {
                     IOException failure = null;
                     try {

@@ -144,7 +144,7 @@ public final class SnapshotServer implements BulkLink.Handler {
     private CompletableFuture<ByteBuffer> readAsync(ReadTask task) {
         CompletableFuture<ByteBuffer> response = new CompletableFuture<>();
         threads.start(
-                "mainstay-supply",
+                "mainstay-serve",
                 () -> {
                     try {
                         response.complete(task.run());
