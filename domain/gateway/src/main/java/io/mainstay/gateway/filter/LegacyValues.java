@@ -11,8 +11,10 @@ import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Removes the invalid values that 0.2.0 stored without reading them, so that such a route works
-/// as it did then: `list-of-servers`, and a rate limiter's key resolver that names the principal.
+/// Removes invalid route settings that release 0.2.0 accepted and ignored, so that routes stored by
+/// that release still load after an upgrade. There are two such settings:
+/// - an invalid `list-of-servers` in a route's metadata;
+/// - an unknown `RequestRateLimiter` key resolver whose name contains "principal".
 public final class LegacyValues {
 
     private LegacyValues() {}

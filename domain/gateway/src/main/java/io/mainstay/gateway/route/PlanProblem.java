@@ -1,6 +1,6 @@
 package io.mainstay.gateway.route;
 
-/// A validation error in a plan.
+/// A validation error in a route plan, the gateway's complete configuration.
 ///
 /// @param source the offending clause, route or plan, from which a file reader can find the line
 /// @param routeId empty if the error is not specific to one route

@@ -11,8 +11,10 @@ import io.mainstay.topics.command.PartitionCommand.TransactionEnd;
 
 import org.jspecify.annotations.Nullable;
 
-/// The checks of a [CheckedAppend] that precede those of every append. They stop a batch or marker
-/// that was overtaken, as happens around a failover, from taking effect out of order.
+/// Stops a batch or transaction marker that was overtaken, as happens around a failover, from
+/// taking effect out of order. Applies only to a [CheckedAppend].
+///
+/// Duplicate batches, sequence gaps and fenced epochs are detected afterwards, by [ProducerState].
 final class ProducerChecks {
 
     private ProducerChecks() {}

@@ -6,6 +6,7 @@ import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionStatus;
 
 /// Computes when a global transaction's timeout, retries and delay are due.
+/// [TransactionTransition] acts on these deadlines: it aborts a transaction that has timed out.
 ///
 /// @param old the transaction before the current change
 record TransactionDeadlines(GlobalTransaction old) {

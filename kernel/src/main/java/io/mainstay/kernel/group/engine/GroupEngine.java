@@ -34,6 +34,7 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /// Drives the raft engine (`KafkaRaftClient`) of one group: appends proposals and polls it.
+/// Elections, votes and log replication are implemented in that Kafka class, not in Mainstay.
 /// Confined to the driver thread.
 public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
 
