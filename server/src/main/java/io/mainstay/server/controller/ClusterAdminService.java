@@ -161,7 +161,7 @@ public final class ClusterAdminService implements ClusterAdmin {
                                 new StopCheck(
                                         now.names().size() == 1,
                                         now.canStop(self),
-                                        now.stopMessage(self)));
+                                        now.messages().stopMessage(self)));
     }
 
     /// @throws NoSuchElementException with a user-facing message if no node matches, or more than
