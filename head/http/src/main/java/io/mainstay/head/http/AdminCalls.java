@@ -224,7 +224,7 @@ final class AdminCalls implements Handler<HttpServerRequest> {
                     "requests whose Origin is this server, or that have neither an Origin nor a session cookie");
         } else if (route == null) {
             sendNoRoute(request, parts);
-        } else if (principal.name().isEmpty() && requiresUser(route)) {
+        } else if (principal.name().isEmpty() && requiresUser(route, parts)) {
             challenge(request, 401, AUTH_REQUIRED_MESSAGE);
         } else if (!route.permission().isGrantedTo(principal.role())) {
             AdminJson.sendError(
@@ -249,9 +249,10 @@ final class AdminCalls implements Handler<HttpServerRequest> {
 
     /// Data that another port exposes only to authenticated users requires a user here too, even if
     /// this port is open.
-    private boolean requiresUser(AdminRoute route) {
+    private boolean requiresUser(AdminRoute route, List<String> parts) {
         return route.requiresUserIfAny() && services.access().isAuthRequired()
                 || route.isCoordinationRoute()
+                        && !ZooKeeperAdminServerCalls.isProbe(parts)
                         && AccessCalls.requiresAuth(services, AuthPort.ZOOKEEPER);
     }
 

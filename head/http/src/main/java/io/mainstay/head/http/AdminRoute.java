@@ -41,7 +41,8 @@ record AdminRoute(HttpMethod method, String path, AdminPermission permission, Ro
     }
 
     /// Returns whether the route exposes what the ZooKeeper port does: znodes, locks, sessions or
-    /// watches. It requires a user if that port does.
+    /// watches. It requires a user if that port does, except for
+    /// [probes][ZooKeeperAdminServerCalls#isProbe].
     boolean isCoordinationRoute() {
         return isUnder("/api/v1/coordination") || isUnder("/commands");
     }

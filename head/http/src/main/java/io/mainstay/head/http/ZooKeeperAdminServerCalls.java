@@ -8,16 +8,31 @@ import org.jspecify.annotations.Nullable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /// `/commands`: serves the ZooKeeper AdminServer commands that monitoring tools use.
 final class ZooKeeperAdminServerCalls {
+
+    /// The four-letter words that the ZooKeeper port serves without authentication even if it is
+    /// closed, and their long names. They reveal no addresses, paths or sessions.
+    private static final Set<String> PROBES =
+            Set.of("ruok", "isro", "is_read_only", "srvr", "server_stats", "mntr", "monitor");
 
     private final Supplier<@Nullable ZooKeeperAdminCommands> commands;
 
     /// @param commands supplies `null` if this node has no ZooKeeper listener
     ZooKeeperAdminServerCalls(Supplier<@Nullable ZooKeeperAdminCommands> commands) {
         this.commands = commands;
+    }
+
+    /// Returns whether the path is a command that needs no user on an open port.
+    ///
+    /// @param segments the decoded segments of the request path
+    static boolean isProbe(List<String> segments) {
+        return segments.size() == 2
+                && segments.getFirst().equals("commands")
+                && PROBES.contains(segments.getLast());
     }
 
     List<AdminRoute> routes() {

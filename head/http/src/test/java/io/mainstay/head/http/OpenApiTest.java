@@ -166,6 +166,26 @@ class OpenApiTest {
                 .hasSize(open.size() + 2);
     }
 
+    @Test
+    void openPortServesZooKeeperProbesAnonymouslyWhileTheZooKeeperPortIsClosed() throws Exception {
+        api.createUsers();
+        assertThat(commandStatus("ruok")).as("closed http port").contains(" 401 ");
+
+        api.put("/access", "{\"open\":[\"http\"]}", AdminFixture.root());
+        for (String probe :
+                List.of("ruok", "isro", "is_read_only", "srvr", "server_stats", "mntr", "monitor")) {
+            // The fixture has no ZooKeeper listener, so an authorized command is not found.
+            assertThat(commandStatus(probe)).as(probe).contains(" 404 ");
+        }
+        for (String command : List.of("dump", "stat", "stats", "cons", "conf", "srst", "wchp")) {
+            assertThat(commandStatus(command)).as(command).contains(" 401 ");
+        }
+    }
+
+    private String commandStatus(String command) throws Exception {
+        return api.raw("GET /commands/" + command + " HTTP/1.1\r\nHost: localhost\r\n\r\n");
+    }
+
     /// Calls every route without credentials. Returns the resources with a route that is served.
     private TreeSet<String> anonymousResources() throws Exception {
         TreeSet<String> resources = new TreeSet<>();
