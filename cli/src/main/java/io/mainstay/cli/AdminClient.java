@@ -79,6 +79,21 @@ public final class AdminClient {
         return call("PUT", path, body, "If-None-Match", "*");
     }
 
+    /// Like [#create(String, Object)], but the conflict names a command instead of an HTTP header.
+    ///
+    /// @param description names the resource in the error
+    /// @param alternative the command that changes the existing resource
+    public @Nullable Object create(
+            String path, @Nullable Object body, String description, String alternative) {
+        try {
+            return create(path, body);
+        } catch (CliException failure) {
+            throw failure.exitCode() == ExitCode.CONFLICT
+                    ? Existence.conflict(description, alternative)
+                    : failure;
+        }
+    }
+
     public @Nullable Object post(String path, @Nullable Object body) {
         return call("POST", path, body);
     }

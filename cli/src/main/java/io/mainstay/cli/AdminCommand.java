@@ -57,7 +57,13 @@ public abstract class AdminCommand implements Callable<Integer>, CompletionSourc
             listing.validate();
         }
         AdminClient client = server.client();
-        return listing != null && listing.isWatching() ? listing.watch(this, client) : run(client);
+        try {
+            return listing != null && listing.isWatching()
+                    ? listing.watch(this, client)
+                    : run(client);
+        } catch (CliException failure) {
+            throw server.withUnsavedNameHint(failure);
+        }
     }
 
     private @Nullable ListOptions listOptions() {

@@ -67,6 +67,10 @@ public final class BackupCommand extends AdminCommand {
         }
         rejectExisting(chosen);
         Path directory = chosen == null ? Path.of("") : chosen.toAbsolutePath().getParent();
+        if (chosen != null && directory != null && Files.notExists(directory)) {
+            throw new CliException(
+                    ExitCode.FAILED, "backup failed: directory " + directory + " does not exist");
+        }
         try (InputStream response = client.stream("/backup")) {
             Path partialFile =
                     Files.createTempFile(

@@ -94,6 +94,26 @@ public final class ServerOptions {
                 isGiven(ca) ? ca : saved.ca());
     }
 
+    /// Extends a connection failure if `--server` may be a mistyped name of a saved server, which
+    /// was then tried as a host name.
+    CliException withUnsavedNameHint(CliException failure) {
+        String given = server == null ? "" : server.strip();
+        boolean unreachable =
+                failure.exitCode() == ExitCode.CANNOT_CONNECT
+                        || failure.exitCode() == ExitCode.TIMEOUT;
+        boolean isName = given.matches("[\\w.-]+") && !given.matches("localhost|[\\d.]+");
+        if (!unreachable || !isName || SavedServerStore.load().find(given) != null) {
+            return failure;
+        }
+        return new CliException(
+                failure.exitCode(),
+                failure.getMessage()
+                        + "\nno saved server is named '"
+                        + given
+                        + "', so it was used as a host name; see 'mainstay server list'",
+                failure);
+    }
+
     private static boolean isGiven(@Nullable String value) {
         return value != null && !value.isBlank();
     }

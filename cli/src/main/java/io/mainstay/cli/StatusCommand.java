@@ -44,6 +44,13 @@ public final class StatusCommand extends AdminCommand {
     /// The value that a node reports for a listener that requires no credentials.
     private static final String OPEN_ACCESS = "everybody on this machine";
 
+    /// Row labels for the JSON fields whose names are not the standard terms.
+    private static final Map<String, String> ROW_LABELS =
+            Map.of(
+                    "registry.beats", "registry.heartbeats",
+                    "registry.protection.silent", "registry.protection.expired",
+                    "transactions.heldUp", "transactions.stalled");
+
     private static final List<Unit> UNITS =
             List.of(
                     new Unit("Bytes", QuantityFormatter::bytes),
@@ -165,7 +172,7 @@ public final class StatusCommand extends AdminCommand {
         } else if (name.equals("groups") && value instanceof List<?> groups) {
             addGroupRows(to, groups);
         } else if (value instanceof Long || value instanceof Integer) {
-            number(to, name, ((Number) value).longValue());
+            number(to, ROW_LABELS.getOrDefault(name, name), ((Number) value).longValue());
         } else {
             to.row(name, value);
         }

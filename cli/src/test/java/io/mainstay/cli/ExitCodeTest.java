@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -19,6 +20,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -254,6 +256,58 @@ class ExitCodeTest {
         runAgainstServer("registry services");
 
         assertThat(out.toString()).contains("?[2J?EVIL\\n").doesNotContain("\u001b", "\u202e");
+    }
+
+    @Test
+    void statusTablesUseStandardTermsAndJsonKeepsItsNames() {
+        response =
+                "{\"registry\":{\"beats\":1,\"protection\":{\"silent\":2}},\"transactions\":{\"heldUp\":3}}";
+        runAgainstServer("status --all");
+        assertThat(out.toString())
+                .contains("registry.heartbeats", "protection.expired", "transactions.stalled");
+
+        response = "{\"nodes\":[{\"name\":\"one\",\"state\":\"away\"}]}";
+        assertThat(runAgainstServer("cluster status")).isZero();
+        assertThat(out.toString()).contains(" down ").doesNotContain("away");
+        assertThat(runAgainstServer("cluster status -o json")).isZero();
+        assertThat(out.toString()).contains(response);
+    }
+
+    @Test
+    void backupNamesAMissingDirectory(@TempDir Path directory) {
+        Path missing = directory.resolve("missing");
+
+        assertThat(run("backup", missing.resolve("a.backup").toString(), "--server", address()))
+                .isEqualTo(ExitCode.FAILED);
+        assertThat(err.toString()).contains(missing + " does not exist");
+        assertThat(requests).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "never-saved, 3, true",
+        "never-saved, 7, true",
+        "never-saved, 5, false",
+        "never-saved:8700, 3, false",
+        "http://never-saved, 3, false",
+        "127.0.0.1, 3, false"
+    })
+    void connectionFailureMentionsAnUnsavedServerName(String given, int exitCode, boolean hint) {
+        ServerOptions options = CommandLine.populateCommand(new ServerOptions(), "--server", given);
+
+        CliException failure = options.withUnsavedNameHint(new CliException(exitCode, "failed"));
+
+        assertThat(failure.exitCode()).isEqualTo(exitCode);
+        assertThat(String.valueOf(failure.getMessage()).contains("no saved server"))
+                .isEqualTo(hint);
+    }
+
+    @Test
+    void createWritesNothingIfTheExistenceCheckFails() {
+        status = 503;
+
+        assertThat(runAgainstServer("cache create c k v")).isEqualTo(ExitCode.FAILED);
+        assertThat(requests).containsExactly("GET /api/v1/coordination/caches/c/k");
     }
 
     @Test

@@ -36,7 +36,7 @@ class QuantityFormatterTest {
                         "WHAT | VALUE",
                         "uptime | 1.3 s",
                         "memory.heapUsed | 1.0 MiB",
-                        "registry.beats | 12,000",
+                        "registry.heartbeats | 12,000",
                         "raft groups | 2, led here: 1",
                         "raft group memory | FENCED");
     }

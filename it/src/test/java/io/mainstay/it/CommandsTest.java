@@ -20,6 +20,7 @@ import java.util.Map;
 class CommandsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final int CONFLICT = 6;
     private static final int INTERRUPTED = 130;
 
     @TempDir static Path directory;
@@ -76,6 +77,10 @@ class CommandsTest {
         assertThat(program.run(noServer, "queue", "list").exitCode()).isZero();
         assertThat(program.run(noServer, "queue", "list", "--server", "mine").exitCode()).isZero();
         assertThat(program.run(noServer, "server", "list").out()).contains("mine", url);
+        assertThat(program.run(noServer, "server", "create", "mine", "--server", url).exitCode())
+                .isEqualTo(CONFLICT);
+        assertThat(program.run(noServer, "server", "save", "mine", "--server", url).exitCode())
+                .isZero();
         assertThat(program.run(noServer, "server", "remove", "mine").exitCode()).isZero();
     }
 

@@ -22,24 +22,27 @@ class CommandConventionsTest {
 
     private static final String ALL = "list show create update delete";
 
-    /// The verbs of each resource. One is missing only if the admin API has no such operation.
+    private static final String WITHOUT_UPDATE = "list show create delete";
+
+    /// The verbs of each resource. One is missing if the admin API has no such operation, and
+    /// `update` also if it could not keep the omitted fields.
     private static final Map<String, String> RESOURCES =
             Map.ofEntries(
                     Map.entry("access", "show"),
-                    Map.entry("binding", "list show create delete"),
-                    Map.entry("cache", ALL),
+                    Map.entry("binding", WITHOUT_UPDATE),
+                    Map.entry("cache", WITHOUT_UPDATE),
                     Map.entry("config", "show"),
                     Map.entry("connection", "list show delete"),
-                    Map.entry("exchange", "list show create delete"),
-                    Map.entry("filter", ALL),
+                    Map.entry("exchange", WITHOUT_UPDATE),
+                    Map.entry("filter", WITHOUT_UPDATE),
                     Map.entry("group", "list show"),
                     Map.entry("job", ALL),
                     Map.entry("permission", ALL),
-                    Map.entry("policy", ALL),
-                    Map.entry("queue", "list show create delete"),
-                    Map.entry("registry", ALL),
-                    Map.entry("route", ALL),
-                    Map.entry("server", ALL),
+                    Map.entry("policy", WITHOUT_UPDATE),
+                    Map.entry("queue", WITHOUT_UPDATE),
+                    Map.entry("registry", WITHOUT_UPDATE),
+                    Map.entry("route", WITHOUT_UPDATE),
+                    Map.entry("server", WITHOUT_UPDATE),
                     Map.entry("topic", ALL),
                     Map.entry("transaction", "list show"),
                     Map.entry("user", ALL),
@@ -91,6 +94,11 @@ class CommandConventionsTest {
                                                 assertThat(verbs.get(alias))
                                                         .as(path + " " + alias)
                                                         .isSameAs(verbs.get(verb)));
+                            }
+                            if (verbs.containsKey("update")) {
+                                assertThat(verbs.get("update").getCommandSpec().aliases())
+                                        .as(path + " update is a command of its own")
+                                        .isEmpty();
                             }
                             if (verbs.containsKey("list")) {
                                 assertThat(verbs).as(path).containsKey("show");

@@ -69,8 +69,9 @@ final class ClusterStatusCommand extends AdminCommand {
     }
 
     private static Object state(@Nullable Object node) {
+        String reported = TextTable.text(CliJson.member(node, "state"));
         String state =
-                TextTable.text(CliJson.member(node, "state"))
+                (reported.equals("away") ? "down" : reported)
                         + CliJson.list(node, "impairments").stream()
                                 .map(each -> ", " + TextTable.text(each))
                                 .collect(Collectors.joining());

@@ -21,7 +21,6 @@ import java.util.Map;
 /// `mainstay filter add`
 @Command(
         name = "create",
-        aliases = "update",
         description =
                 "Adds keys to a Bloom filter, and creates the filter if needed. Without KEY, reads one key per line from standard input.",
         footerHeading = "%nExamples:%n",

@@ -19,6 +19,7 @@ import picocli.CommandLine.Option;
 @Subcommands({
     ListCachesCommand.class,
     GetCacheEntryCommand.class,
+    CreateCacheEntryCommand.class,
     SetCacheEntryCommand.class,
     DeleteCacheEntryCommand.class
 })

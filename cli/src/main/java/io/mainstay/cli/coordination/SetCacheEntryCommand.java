@@ -14,12 +14,12 @@ import java.util.Map;
 
 /// `mainstay cache set`
 @Command(
-        name = "create",
-        aliases = {"update", "set"},
-        description = "Sets a cache entry, for example to warm the cache before a traffic peak.",
+        name = "set",
+        description =
+                "Sets a cache entry, for example to warm the cache before a traffic peak. Replaces an existing value and its TTL.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay cache set products 4711 '{\"name\":\"lamp\"}' --seconds 3600"})
-final class SetCacheEntryCommand extends AdminCommand {
+class SetCacheEntryCommand extends AdminCommand {
 
     private static final int MILLIS_PER_SECOND = 1_000;
 
@@ -38,12 +38,19 @@ final class SetCacheEntryCommand extends AdminCommand {
             description = "Time to live (TTL), up to 24 days (default: ${DEFAULT-VALUE}).")
     private int seconds = 600;
 
+    final String path() {
+        return GetCacheEntryCommand.path(cache, key);
+    }
+
+    final String description() {
+        return "key " + key + " of cache " + cache;
+    }
+
     @Override
     protected int run(AdminClient client) {
         Object response =
                 client.put(
-                        GetCacheEntryCommand.path(cache, key),
-                        Map.of("value", text, "ttlMs", (long) seconds * MILLIS_PER_SECOND));
+                        path(), Map.of("value", text, "ttlMs", (long) seconds * MILLIS_PER_SECOND));
         if (!Boolean.TRUE.equals(CliJson.member(response, "kept"))) {
             throw new CliException(
                     ExitCode.FAILED,

@@ -14,9 +14,9 @@ import java.util.Map;
 
 /// `mainstay znode set`
 @Command(
-        name = "update",
-        aliases = "set",
-        description = "Sets the data of a znode, and creates the znode if it does not exist.",
+        name = "set",
+        description =
+                "Sets the data of a znode, and creates the znode if it does not exist. Without TEXT, clears the data.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay znode set /config/shop 'tax=19' --parents",

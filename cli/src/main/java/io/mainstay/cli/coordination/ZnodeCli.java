@@ -20,6 +20,7 @@ import picocli.CommandLine.Option;
     ListZnodesCommand.class,
     GetZnodeCommand.class,
     CreateZnodeCommand.class,
+    UpdateZnodeCommand.class,
     SetZnodeCommand.class,
     DeleteZnodeCommand.class,
     PrintZnodeTreeCommand.class,

@@ -17,9 +17,8 @@ import java.util.TreeMap;
 /// `mainstay route create`
 @Command(
         name = "create",
-        aliases = "update",
         description =
-                "Creates a route, or replaces the one with the same id. Predicates and filters use Spring Cloud Gateway syntax.",
+                "Creates a route, or replaces the one with the same id entirely: omitted predicates, filters and options are not kept. Predicates and filters use Spring Cloud Gateway syntax.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay route create orders lb://orders --when Path=/orders/**",

@@ -17,6 +17,8 @@ import picocli.CommandLine.Option;
 @Subcommands({
     ListJobsCommand.class,
     ShowJobCommand.class,
+    CreateJobCommand.class,
+    UpdateJobCommand.class,
     SetJobCommand.class,
     RemoveJobCommand.class
 })

@@ -11,17 +11,16 @@ import picocli.CommandLine.Parameters;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// `mainstay job create`
+/// `mainstay job set`
 @Command(
-        name = "create",
-        aliases = {"update", "set"},
+        name = "set",
         description = "Creates a job, or replaces the one with the same name.",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mainstay job create nightly-report '30 3 * * *' lb://reports/nightly --zone Europe/Berlin",
-            "  mainstay job create opening 2026-12-24T18:00:00Z http://10.0.0.5:8080/open --send '{\"shop\":7}'"
+            "  mainstay job set nightly-report '30 3 * * *' lb://reports/nightly --zone Europe/Berlin",
+            "  mainstay job set opening 2026-12-24T18:00:00Z http://10.0.0.5:8080/open --send '{\"shop\":7}'"
         })
-final class SetJobCommand extends AdminCommand {
+class SetJobCommand extends AdminCommand {
 
     @Parameters(index = "0", paramLabel = "JOB", description = "Name of the job.")
     private String name = "";
@@ -50,6 +49,10 @@ final class SetJobCommand extends AdminCommand {
             paramLabel = "JSON",
             description = "Request body (default: ${DEFAULT-VALUE}).")
     private String payload = "{}";
+
+    final String name() {
+        return name;
+    }
 
     @Override
     protected int run(AdminClient client) {

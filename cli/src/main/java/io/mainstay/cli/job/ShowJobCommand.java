@@ -21,13 +21,17 @@ final class ShowJobCommand extends AdminCommand {
     @Parameters(index = "0", paramLabel = "JOB", description = "Name of the job.")
     private String name = "";
 
+    /// Fetches a job; fails with "not found" if there is none.
+    static Object find(AdminClient client, String name) {
+        return ListItemFinder.find(
+                client.get("/jobs"),
+                "job " + name,
+                item -> name.equals(CliJson.member(item, "name")));
+    }
+
     @Override
     protected int run(AdminClient client) {
-        Object found =
-                ListItemFinder.find(
-                        client.get("/jobs"),
-                        "job " + name,
-                        item -> name.equals(CliJson.member(item, "name")));
+        Object found = find(client, name);
         show(found, () -> new TextTable("field", "value").addFlattened("", found));
         return ExitCode.OK;
     }

@@ -14,12 +14,11 @@ import java.util.Map;
 /// `mainstay topic create`
 @Command(
         name = "create",
-        aliases = "update",
         description =
                 "Creates a topic, or adds partitions to an existing one and changes its configuration.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay topic create orders --partitions 6 --set retention.ms=86400000"})
-final class CreateTopicCommand extends AdminCommand {
+class CreateTopicCommand extends AdminCommand {
 
     @Parameters(index = "0", paramLabel = "TOPIC", description = "Name of the topic.")
     private String name = "";
@@ -37,6 +36,10 @@ final class CreateTopicCommand extends AdminCommand {
             description = "A Kafka topic config, such as retention.ms; may be repeated.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
+    final String path() {
+        return "/messaging/topics/" + AdminClient.encodeSegment(name);
+    }
+
     @Override
     protected int run(AdminClient client) {
         Map<String, Object> body = new LinkedHashMap<>();
@@ -44,9 +47,11 @@ final class CreateTopicCommand extends AdminCommand {
             body.put("partitions", partitions);
         }
         body.put("settings", settings);
-        printResult(
-                client.put("/messaging/topics/" + AdminClient.encodeSegment(name), body),
-                "topic " + name + " created or updated");
+        printResult(client.put(path(), body), "topic " + name + " " + outcome());
         return ExitCode.OK;
+    }
+
+    String outcome() {
+        return "created or updated";
     }
 }

@@ -17,6 +17,7 @@ import picocli.CommandLine.Option;
     ShowTopicCommand.class,
     PeekTopicCommand.class,
     CreateTopicCommand.class,
+    UpdateTopicCommand.class,
     DeleteTopicCommand.class
 })
 public final class TopicCli {

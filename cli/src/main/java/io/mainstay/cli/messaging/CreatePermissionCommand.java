@@ -13,9 +13,8 @@ import java.util.Map;
 /// `mainstay permission create`
 @Command(
         name = "create",
-        aliases = "update",
         description =
-                "Sets the permissions of a user in a virtual host. Patterns are regular expressions for resource names; an omitted pattern allows nothing.",
+                "Sets the permissions of a user in a virtual host, and replaces existing ones. Patterns are regular expressions for resource names; an omitted pattern allows nothing.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay permission create app --configure ^app --write .* --read .*"})
 final class CreatePermissionCommand extends MessagingAdminCommand {

@@ -13,8 +13,8 @@ import java.util.Map;
 /// `mainstay policy create`
 @Command(
         name = "create",
-        aliases = "update",
-        description = "Creates a policy, or replaces the one with the same name.",
+        description =
+                "Creates a policy, or replaces the one with the same name entirely: omitted settings and options are not kept.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay policy create limits ^orders --definition max-length=1000 --apply-to queues"

@@ -16,11 +16,10 @@ import java.util.Map;
 /// `mainstay vhost create`
 @Command(
         name = "create",
-        aliases = "update",
         description = "Creates a virtual host, or updates its description and default queue type.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay vhost create orders --description shop"})
-final class CreateVhostCommand extends MessagingAdminCommand {
+class CreateVhostCommand extends MessagingAdminCommand {
 
     @Parameters(index = "0", paramLabel = "VHOST", description = "Name of the virtual host.")
     private String name = "";
@@ -38,6 +37,14 @@ final class CreateVhostCommand extends MessagingAdminCommand {
                     "Type of queues that are declared without one: classic, quorum or stream.")
     private @Nullable String queueType;
 
+    final String name() {
+        return name;
+    }
+
+    String outcome() {
+        return "created or updated";
+    }
+
     @Override
     protected int run(AdminClient client) {
         Map<String, Object> body = new HashMap<>();
@@ -46,7 +53,7 @@ final class CreateVhostCommand extends MessagingAdminCommand {
             body.put("defaultQueueType", queueType);
         }
         Object response = client.put("/messaging/vhosts/" + AdminClient.encodeSegment(name), body);
-        printResult(response, "virtual host " + name + " created or updated");
+        printResult(response, "virtual host " + name + " " + outcome());
         return ExitCode.OK;
     }
 

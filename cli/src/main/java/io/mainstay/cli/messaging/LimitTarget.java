@@ -1,6 +1,9 @@
 package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.AdminClient;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.Existence;
+import io.mainstay.cli.ListItemFinder;
 
 import picocli.CommandLine.Parameters;
 
@@ -13,6 +16,27 @@ abstract class LimitTarget {
     abstract String name();
 
     abstract String limit();
+
+    /// Returns the JSON field that names the user or virtual host. It is also the command's name.
+    abstract String ownerField();
+
+    final String description() {
+        return "limit " + limit() + " of " + name();
+    }
+
+    /// Fetches the limit; fails with "not found" if it is not set.
+    final Object find(AdminClient client) {
+        return ListItemFinder.find(
+                client.get(basePath()),
+                description(),
+                item ->
+                        name().equals(CliJson.member(item, ownerField()))
+                                && limit().equals(CliJson.member(item, "limit")));
+    }
+
+    final void requireAbsent(AdminClient client) {
+        Existence.requireAbsent(() -> find(client), description(), ownerField() + " limit update");
+    }
 
     final String path() {
         return basePath()
@@ -37,6 +61,11 @@ abstract class LimitTarget {
         @Override
         String basePath() {
             return LimitCommandSupport.USER_LIMITS_PATH;
+        }
+
+        @Override
+        String ownerField() {
+            return "user";
         }
 
         @Override
@@ -65,6 +94,11 @@ abstract class LimitTarget {
         @Override
         String basePath() {
             return LimitCommandSupport.VHOST_LIMITS_PATH;
+        }
+
+        @Override
+        String ownerField() {
+            return "vhost";
         }
 
         @Override

@@ -18,6 +18,10 @@ abstract class MessagingAdminCommand extends AdminCommand {
         return "?vhost=" + AdminClient.encodeSegment(vhost);
     }
 
+    final String vhost() {
+        return vhost;
+    }
+
     /// Returns the path of a collection, or of an action that takes no name.
     final String path(String kind) {
         return "/messaging/" + kind + "?vhost=" + AdminClient.encodeSegment(vhost);

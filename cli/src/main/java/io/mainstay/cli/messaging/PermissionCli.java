@@ -16,6 +16,7 @@ import picocli.CommandLine.Option;
     ListPermissionsCommand.class,
     ShowPermissionCommand.class,
     CreatePermissionCommand.class,
+    UpdatePermissionCommand.class,
     DeletePermissionCommand.class
 })
 public final class PermissionCli {

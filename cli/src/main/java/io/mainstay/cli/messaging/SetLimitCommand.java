@@ -27,13 +27,12 @@ abstract class SetLimitCommand extends AdminCommand {
     }
 
     @Command(
-            name = "create",
-            aliases = {"update", "set"},
+            name = "set",
             description =
                     "Sets a user limit. Existing connections and channels above it stay open. Requires the ADMIN role.",
             footerHeading = "%nExamples:%n",
             footer = {"  mainstay user limit set orders-service max-channels 100 --user root"})
-    static final class OfUser extends SetLimitCommand {
+    static class OfUser extends SetLimitCommand {
         @Mixin private final LimitTarget.OfUser target = new LimitTarget.OfUser();
 
         @Override
@@ -43,13 +42,12 @@ abstract class SetLimitCommand extends AdminCommand {
     }
 
     @Command(
-            name = "create",
-            aliases = {"update", "set"},
+            name = "set",
             description =
                     "Sets a virtual host limit. Existing connections and queues above it are kept. Requires the ADMIN role.",
             footerHeading = "%nExamples:%n",
             footer = {"  mainstay vhost limit set shop max-queues 100 --user root"})
-    static final class OfVhost extends SetLimitCommand {
+    static class OfVhost extends SetLimitCommand {
         @Mixin private final LimitTarget.OfVhost target = new LimitTarget.OfVhost();
 
         @Override

@@ -2,9 +2,7 @@ package io.mainstay.cli.messaging;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
-import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.ListItemFinder;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -16,20 +14,12 @@ abstract class ShowLimitCommand extends AdminCommand {
 
     abstract LimitTarget target();
 
-    /// Returns the JSON field that names the user or virtual host.
-    abstract String ownerField();
-
     @Override
     protected int run(AdminClient client) {
         LimitTarget target = target();
-        Object found =
-                ListItemFinder.find(
-                        client.get(target.basePath()),
-                        "limit " + target.limit() + " of " + target.name(),
-                        item ->
-                                target.name().equals(CliJson.member(item, ownerField()))
-                                        && target.limit().equals(CliJson.member(item, "limit")));
-        show(found, () -> LimitCommandSupport.table(List.of(found), ownerField(), ownerField()));
+        Object found = target.find(client);
+        String owner = target.ownerField();
+        show(found, () -> LimitCommandSupport.table(List.of(found), owner, owner));
         return ExitCode.OK;
     }
 
@@ -45,11 +35,6 @@ abstract class ShowLimitCommand extends AdminCommand {
         LimitTarget target() {
             return target;
         }
-
-        @Override
-        String ownerField() {
-            return "user";
-        }
     }
 
     @Command(
@@ -63,11 +48,6 @@ abstract class ShowLimitCommand extends AdminCommand {
         @Override
         LimitTarget target() {
             return target;
-        }
-
-        @Override
-        String ownerField() {
-            return "vhost";
         }
     }
 }

@@ -15,6 +15,8 @@ import picocli.CommandLine.Option;
 @Subcommands({
     ListUserLimitsCommand.class,
     ShowLimitCommand.OfUser.class,
+    CreateLimitCommands.OfUser.class,
+    UpdateLimitCommands.OfUser.class,
     SetLimitCommand.OfUser.class,
     ClearLimitCommand.OfUser.class
 })

@@ -16,6 +16,7 @@ import picocli.CommandLine.Option;
     ListVhostsCommand.class,
     ShowVhostCommand.class,
     CreateVhostCommand.class,
+    UpdateVhostCommand.class,
     DeleteVhostCommand.class,
     VhostLimitCli.class
 })

@@ -15,6 +15,8 @@ import picocli.CommandLine.Option;
 @Subcommands({
     ListVhostLimitsCommand.class,
     ShowLimitCommand.OfVhost.class,
+    CreateLimitCommands.OfVhost.class,
+    UpdateLimitCommands.OfVhost.class,
     SetLimitCommand.OfVhost.class,
     ClearLimitCommand.OfVhost.class
 })

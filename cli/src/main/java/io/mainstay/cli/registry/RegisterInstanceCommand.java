@@ -15,17 +15,16 @@ import java.util.Map;
 
 /// `mainstay registry register`
 @Command(
-        name = "create",
-        aliases = {"update", "register"},
+        name = "register",
         description = {
-            "Registers an instance that cannot register itself, for 24 h or the --lease duration. Run the command again to renew the lease."
+            "Registers an instance that cannot register itself, for 24 h or the --lease duration. Replaces an instance with the same id, so run the command again to renew the lease."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay registry register BILLING old-mainframe --host 10.0.0.9 --port 8080",
             "  mainstay registry register BILLING old-mainframe --host 10.0.0.9 --port 8080 --lease 3600 --metadata version=7"
         })
-final class RegisterInstanceCommand extends RegistryAdminCommand {
+class RegisterInstanceCommand extends RegistryAdminCommand {
 
     private static final int MAX_LEASE_SECONDS = 86_400;
 
@@ -76,6 +75,14 @@ final class RegisterInstanceCommand extends RegistryAdminCommand {
                     "Lease duration: expires after this long without a heartbeat, 1 to 86400 (default 86400).")
     private int leaseSeconds = MAX_LEASE_SECONDS;
 
+    final String path() {
+        return instancePath(service, id);
+    }
+
+    final String description() {
+        return "instance " + id + " of " + service;
+    }
+
     @Override
     protected int run(AdminClient client) {
         if (port == null && securePort == null) {
@@ -85,7 +92,7 @@ final class RegisterInstanceCommand extends RegistryAdminCommand {
             throw new CliException(
                     ExitCode.USAGE, "--lease is " + leaseSeconds + ", allowed: 1 to 86400 seconds");
         }
-        Object response = client.put(instancePath(service, id), body());
+        Object response = client.put(path(), body());
         printResult(
                 response,
                 "registered %s of %s for %d s: register it again before the lease expires"

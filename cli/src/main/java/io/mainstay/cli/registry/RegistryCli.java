@@ -19,6 +19,7 @@ import picocli.CommandLine.Option;
     ShowInstanceCommand.class,
     WatchRegistryCommand.class,
     ListSubscribersCommand.class,
+    CreateInstanceCommand.class,
     RegisterInstanceCommand.class,
     DeregisterInstanceCommand.class,
     OverrideInstanceStatusCommand.class,

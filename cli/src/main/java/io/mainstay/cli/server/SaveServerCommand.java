@@ -11,19 +11,18 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `mainstay server create`
+/// `mainstay server save`
 @Command(
-        name = "create",
-        aliases = {"update", "save"},
+        name = "save",
         description =
-                "Saves --server, --token, --user and --ca under a name that --server accepts. Verifies the credentials with the node first. Passwords"
+                "Saves --server, --token, --user and --ca under a name that --server accepts, and replaces a saved server with that name. Verifies the credentials with the node first. Passwords"
                         + " are not saved; tokens are, in a file that only you can read.",
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mainstay server create prod --server https://10.0.0.5:8700 --ca ca.pem --user ann",
-            "  MAINSTAY_TOKEN=$(cat token) mainstay server create prod --server https://10.0.0.5:8700 --use"
+            "  mainstay server save prod --server https://10.0.0.5:8700 --ca ca.pem --user ann",
+            "  MAINSTAY_TOKEN=$(cat token) mainstay server save prod --server https://10.0.0.5:8700 --use"
         })
-final class SaveServerCommand extends AdminCommand {
+class SaveServerCommand extends AdminCommand {
 
     @Parameters(paramLabel = "NAME", description = "Letters, digits, dots, dashes and underscores.")
     private String name = "";
@@ -32,6 +31,10 @@ final class SaveServerCommand extends AdminCommand {
             names = "--use",
             description = "Makes it the default server, used when --server is omitted.")
     private boolean use;
+
+    final String name() {
+        return name;
+    }
 
     @Override
     protected int run(AdminClient client) {

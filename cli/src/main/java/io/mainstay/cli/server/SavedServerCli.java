@@ -18,6 +18,7 @@ import picocli.CommandLine.Option;
 @Subcommands({
     ListServersCommand.class,
     ShowServerCommand.class,
+    CreateServerCommand.class,
     SaveServerCommand.class,
     RemoveServerCommand.class,
     UseServerCommand.class

@@ -31,7 +31,14 @@ final class AddTokenCommand extends UserAdminCommand {
     protected int run(AdminClient client) {
         rejectQuiet("token", "");
         String path = tokenPath(name, label);
-        Object response = replace ? client.put(path, null) : client.create(path, null);
+        Object response =
+                replace
+                        ? client.put(path, null)
+                        : client.create(
+                                path,
+                                null,
+                                "token " + label + " of user " + name,
+                                "user token update");
         printResult(
                 response,
                 "created token "

@@ -74,7 +74,7 @@ final class AddUserCommand extends UserAdminCommand {
         if (role != UserRole.CLIENT) {
             warnOrConfirm(yes, LockoutWarnings.forNewUser(client));
         }
-        Object response = client.create(userPath(name), body);
+        Object response = client.create(userPath(name), body, "user " + name, "user update");
         printResult(
                 response,
                 "added "

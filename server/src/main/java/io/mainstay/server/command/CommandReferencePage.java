@@ -29,9 +29,12 @@ public final class CommandReferencePage {
             |---|---|---|
             | `list` | `ls` | Lists the resources. |
             | `show` | `describe` | Shows one resource. |
-            | `create` | `add` | Creates a resource. |
-            | `update` | | Changes a resource. Where it is listed beside `create`, one command does both. |
+            | `create` | `add` | Creates a resource. Its help says if it also replaces or changes an existing one. |
+            | `update` | | Changes an existing resource, and keeps what is omitted. Exit code 5 if it does not exist. |
             | `delete` | `remove` | Deletes a resource. |
+
+            Routes, policies, instances, cache entries and saved servers have no `update`. Replace them entirely with
+            `route create`, `policy create`, `registry register`, `cache set` or `server save`.
             """;
 
     private CommandReferencePage() {}

@@ -173,7 +173,14 @@ class OpenApiTest {
 
         api.put("/access", "{\"open\":[\"http\"]}", AdminFixture.root());
         for (String probe :
-                List.of("ruok", "isro", "is_read_only", "srvr", "server_stats", "mntr", "monitor")) {
+                List.of(
+                        "ruok",
+                        "isro",
+                        "is_read_only",
+                        "srvr",
+                        "server_stats",
+                        "mntr",
+                        "monitor")) {
             // The fixture has no ZooKeeper listener, so an authorized command is not found.
             assertThat(commandStatus(probe)).as(probe).contains(" 404 ");
         }

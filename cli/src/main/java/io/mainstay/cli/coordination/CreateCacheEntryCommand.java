@@ -1,0 +1,21 @@
+package io.mainstay.cli.coordination;
+
+import io.mainstay.cli.AdminClient;
+import io.mainstay.cli.Existence;
+
+import picocli.CommandLine.Command;
+
+/// `mainstay cache create`
+@Command(
+        name = "create",
+        description = "Creates a cache entry. Exit code 6 if the key is cached.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  mainstay cache create products 4711 lamp --seconds 3600"})
+final class CreateCacheEntryCommand extends SetCacheEntryCommand {
+
+    @Override
+    protected int run(AdminClient client) {
+        Existence.requireAbsent(() -> client.get(path()), description(), "cache set");
+        return super.run(client);
+    }
+}

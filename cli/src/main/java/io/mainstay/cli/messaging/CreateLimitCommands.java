@@ -1,0 +1,39 @@
+package io.mainstay.cli.messaging;
+
+import io.mainstay.cli.AdminClient;
+
+import picocli.CommandLine.Command;
+
+/// `mainstay user limit create` and `mainstay vhost limit create`
+final class CreateLimitCommands {
+
+    private CreateLimitCommands() {}
+
+    @Command(
+            name = "create",
+            description =
+                    "Creates a user limit. Exit code 6 if it is already set. Requires the ADMIN role.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  mainstay user limit create orders-service max-channels 100 --user root"})
+    static final class OfUser extends SetLimitCommand.OfUser {
+        @Override
+        protected int run(AdminClient client) {
+            target().requireAbsent(client);
+            return super.run(client);
+        }
+    }
+
+    @Command(
+            name = "create",
+            description =
+                    "Creates a virtual host limit. Exit code 6 if it is already set. Requires the ADMIN role.",
+            footerHeading = "%nExamples:%n",
+            footer = {"  mainstay vhost limit create shop max-queues 100 --user root"})
+    static final class OfVhost extends SetLimitCommand.OfVhost {
+        @Override
+        protected int run(AdminClient client) {
+            target().requireAbsent(client);
+            return super.run(client);
+        }
+    }
+}

@@ -1,0 +1,22 @@
+package io.mainstay.cli.registry;
+
+import io.mainstay.cli.AdminClient;
+import io.mainstay.cli.Existence;
+
+import picocli.CommandLine.Command;
+
+/// `mainstay registry create`
+@Command(
+        name = "create",
+        description =
+                "Registers a new instance, for 24 h or the --lease duration. Exit code 6 if it exists; 'mainstay registry register' replaces it and renews the lease.",
+        footerHeading = "%nExamples:%n",
+        footer = {"  mainstay registry create BILLING old-mainframe --host 10.0.0.9 --port 8080"})
+final class CreateInstanceCommand extends RegisterInstanceCommand {
+
+    @Override
+    protected int run(AdminClient client) {
+        Existence.requireAbsent(() -> client.get(path()), description(), "registry register");
+        return super.run(client);
+    }
+}
