@@ -1,4 +1,6 @@
 package io.mainstay.head.seata;
+import java.util.Collections;
+import java.util.List;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -15,8 +17,8 @@ final class UnknownXaBranchTracker {
     /// Clients reconnect every 10 s, and an RM may need a second attempt after its TM.
     private static final long MIN_WAIT_NANOS = Duration.ofSeconds(30).toNanos();
 
-    /// A longer time between two responses is an outage, and restarts the wait, unless both came
-    /// over the same connection. A client whose threads wait for the rows that this transaction
+    /// A longer time between two responses is an outage, and restarts the wait, unless a connection
+    /// stayed open. A client whose threads wait for the rows that this transaction
     /// holds can be that slow again and again, and the rollback would never end.
     private static final long MAX_GAP_NANOS = Duration.ofSeconds(25).toNanos();
 
@@ -25,7 +27,7 @@ final class UnknownXaBranchTracker {
 
     private record Key(String xid, String branch) {}
 
-    private record Wait(long firstNanos, long lastNanos, Object connection) {}
+    private record Wait(long firstNanos, long lastNanos, List<?> connections) {}
 
     private final LongSupplier nanoTime;
 
@@ -40,8 +42,8 @@ final class UnknownXaBranchTracker {
 
     /// Records that no instance knows the branch, and returns whether that has lasted long enough.
     ///
-    /// @param connection the first connection that was asked
-    synchronized boolean recordUnknown(String xid, String branch, Object connection) {
+    /// @param connections the connections that were asked; empty if every long gap is an outage
+    synchronized boolean recordUnknown(String xid, String branch, List<?> connections) {
         long now = nanoTime.getAsLong();
         if (now - purgedNanos > MAX_GAP_NANOS) {
             waits.values().removeIf(wait -> now - wait.lastNanos() > RETENTION_NANOS);
@@ -50,10 +52,10 @@ final class UnknownXaBranchTracker {
         Key key = new Key(xid, branch);
         Wait old = waits.get(key);
         long first = now;
-        if (old != null && (now - old.lastNanos() <= MAX_GAP_NANOS || old.connection().equals(connection))) {
+        if (old != null && (now - old.lastNanos() <= MAX_GAP_NANOS || !Collections.disjoint(old.connections(), connections))) {
             first = old.firstNanos();
         }
-        waits.put(key, new Wait(first, now, connection));
+        waits.put(key, new Wait(first, now, connections));
         return now - first >= MIN_WAIT_NANOS;
     }
 }

@@ -1,4 +1,5 @@
 package io.mainstay.head.seata;
+import java.util.List;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,13 +13,9 @@ class UnknownXaBranchTrackerTest {
     private final AtomicLong nanos = new AtomicLong();
     private final UnknownXaBranchTracker unknown = new UnknownXaBranchTracker(nanos::get);
 
-    private boolean hasWaitedAt(int second, String branch) {
-        return hasWaitedAt(second, branch, new Object());
-    }
-
-    private boolean hasWaitedAt(int second, String branch, Object connection) {
+    private boolean hasWaitedAt(int second, String branch, Object... connections) {
         nanos.set(TimeUnit.SECONDS.toNanos(second));
-        return unknown.recordUnknown("xid", branch, connection);
+        return unknown.recordUnknown("xid", branch, List.of(connections));
     }
 
     @Test
@@ -26,7 +23,7 @@ class UnknownXaBranchTrackerTest {
         Object connection = new Object();
         assertThat(hasWaitedAt(0, "1", connection)).isFalse();
         assertThat(hasWaitedAt(20, "1", connection)).isFalse();
-        assertThat(hasWaitedAt(51, "1", connection)).isTrue();
+        assertThat(hasWaitedAt(51, "1", new Object(), connection)).isTrue();
     }
 
     @Test
@@ -40,8 +37,8 @@ class UnknownXaBranchTrackerTest {
 
     @Test
     void anOutageRestartsTheWait() {
-        assertThat(hasWaitedAt(0, "1")).isFalse();
-        assertThat(hasWaitedAt(300, "1")).isFalse();
+        assertThat(hasWaitedAt(0, "1", "closed")).isFalse();
+        assertThat(hasWaitedAt(300, "1", "reopened")).isFalse();
         assertThat(hasWaitedAt(315, "1")).isFalse();
         assertThat(hasWaitedAt(330, "1")).isTrue();
     }
