@@ -2,8 +2,8 @@ package io.mainstay.gateway.file;
 
 import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.plan.RoutePlan;
-import io.mainstay.gateway.route.PlanProblem;
 import io.mainstay.gateway.route.Route;
+import io.mainstay.gateway.route.RoutePlanError;
 import io.mainstay.gateway.route.RouterBuilder;
 import io.mainstay.gateway.route.ServiceLocator;
 import io.mainstay.gateway.route.WorstCaseLatency;
@@ -193,7 +193,7 @@ public final class RouteFileReader {
                 }
             }
         }
-        for (PlanProblem problem : built.problems()) {
+        for (RoutePlanError problem : built.problems()) {
             String route = problem.routeId().isEmpty() ? "" : "route '" + problem.routeId() + "': ";
             diagnostics.problem(diagnostics.line(problem.source()), route + problem.message());
         }

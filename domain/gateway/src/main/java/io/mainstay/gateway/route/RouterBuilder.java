@@ -8,7 +8,7 @@ import io.mainstay.gateway.filter.CircuitBreakerFilter;
 import io.mainstay.gateway.filter.CompressFilter;
 import io.mainstay.gateway.filter.FilterFactory;
 import io.mainstay.gateway.filter.HedgeFilter;
-import io.mainstay.gateway.filter.LegacyValues;
+import io.mainstay.gateway.filter.LegacyRouteSanitizer;
 import io.mainstay.gateway.filter.LoadBalancingPolicy;
 import io.mainstay.gateway.filter.PlanSettings;
 import io.mainstay.gateway.filter.RequestSize;
@@ -44,7 +44,7 @@ public final class RouterBuilder {
     private PlanSettings settings;
     private final Function<String, RouteMetrics> metrics;
     private final WeightGroups weights = new WeightGroups();
-    private final List<PlanProblem> problems = new ArrayList<>();
+    private final List<RoutePlanError> problems = new ArrayList<>();
     private @Nullable TokenFilter token;
     private RoutePriority.LoadShedding shedding = new RoutePriority.LoadShedding(0, null);
     private long connectMs = DEFAULT_CONNECT_TIMEOUT_MS;
@@ -58,7 +58,7 @@ public final class RouterBuilder {
     }
 
     /// @param router `null` if the problems make the plan unusable
-    public record Result(@Nullable Router router, List<PlanProblem> problems) {}
+    public record Result(@Nullable Router router, List<RoutePlanError> problems) {}
 
     /// @param metrics looks up a route's metrics by its id; they outlive plan changes
     public static Result build(
@@ -74,7 +74,7 @@ public final class RouterBuilder {
         if (strict.router() != null) {
             return strict;
         }
-        Result lenient = build(LegacyValues.removeInvalid(plan), revision, metrics);
+        Result lenient = build(LegacyRouteSanitizer.removeInvalid(plan), revision, metrics);
         return lenient.router() == null ? lenient : new Result(lenient.router(), strict.problems());
     }
 
@@ -109,7 +109,7 @@ public final class RouterBuilder {
         for (RouteDefinition definition : plan.routes()) {
             if (!ids.add(definition.id())) {
                 problems.add(
-                        new PlanProblem(
+                        new RoutePlanError(
                                 definition,
                                 definition.id(),
                                 "duplicate route id '" + definition.id() + "'"));
@@ -143,7 +143,7 @@ public final class RouterBuilder {
 
     private void addProblem(Object source, String routeId, BadClauseException error) {
         if (++failures <= MAX_PROBLEMS) {
-            problems.add(new PlanProblem(source, routeId, String.valueOf(error.getMessage())));
+            problems.add(new RoutePlanError(source, routeId, String.valueOf(error.getMessage())));
         }
     }
 

@@ -14,8 +14,8 @@ import io.mainstay.gateway.command.GatewayCommandCodec;
 import io.mainstay.gateway.plan.GatewayLimits;
 import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.plan.RoutePlan;
-import io.mainstay.gateway.route.PlanProblem;
 import io.mainstay.gateway.route.RouteMetrics;
+import io.mainstay.gateway.route.RoutePlanError;
 import io.mainstay.gateway.route.Router;
 import io.mainstay.gateway.route.RouterBuilder;
 import io.mainstay.gateway.state.GatewayMachine;
@@ -217,7 +217,7 @@ public final class GatewayService implements Gateway {
                         future.complete(Rejected.of(Reason.LIMIT, tooLarge));
                         return;
                     }
-                    List<PlanProblem> problems = RouterBuilder.check(plan).problems();
+                    List<RoutePlanError> problems = RouterBuilder.check(plan).problems();
                     if (problems.isEmpty()) {
                         propose(command, future);
                     } else {
@@ -227,7 +227,7 @@ public final class GatewayService implements Gateway {
         return future;
     }
 
-    private static List<String> messages(List<PlanProblem> problems) {
+    private static List<String> messages(List<RoutePlanError> problems) {
         return problems.stream()
                 .map(
                         problem ->

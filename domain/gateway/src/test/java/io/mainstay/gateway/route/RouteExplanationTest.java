@@ -115,7 +115,7 @@ class RouteExplanationTest {
                         build(route("orders", List.of("Path=/**"), List.of("Retry=3"), times))
                                 .problems())
                 .singleElement()
-                .extracting(PlanProblem::message)
+                .extracting(RoutePlanError::message)
                 .isEqualTo(
                         "total-timeout is 18000 ms, but the attempts can take 24000 ms: 4 x (1000 ms to connect + 5000 ms for the response)");
     }

@@ -69,7 +69,7 @@ class RouterTest {
 
         assertThat(RouterBuilder.check(plan).router()).isNull();
         assertThat(loaded.problems())
-                .extracting(PlanProblem::routeId)
+                .extracting(RoutePlanError::routeId)
                 .containsExactly("legacy", "legacy");
         Route route = loaded.router().route(TestRequests.of("GET", "/legacy"));
         assertThat(route.id()).isEqualTo("legacy");

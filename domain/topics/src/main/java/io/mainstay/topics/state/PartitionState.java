@@ -94,7 +94,7 @@ final class PartitionState {
         long producerId = append.header().producerId();
         expireProducers(timeMs);
         AppendOutcome earlyOutcome =
-                ProducerChecks.rejection(producers.get(producerId), checked, start);
+                OvertakenAppendGuard.rejection(producers.get(producerId), checked, start);
         if (earlyOutcome == null) {
             earlyOutcome = updateProducer(timeMs, append, checked.check());
         }

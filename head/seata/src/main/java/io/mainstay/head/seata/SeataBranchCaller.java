@@ -81,7 +81,8 @@ record SeataBranchCaller(
                 call,
                 response -> {
                     CallResult result =
-                            response.isUnknownXaBranch() && hasWaitedForXaBranch(call, target, found)
+                            response.isUnknownXaBranch()
+                                            && hasWaitedForXaBranch(call, target, found)
                                     ? CallResult.SUCCESS
                                     : response.result(target.type(), call.op());
                     if (isEngine) {
@@ -110,15 +111,18 @@ record SeataBranchCaller(
     ///
     /// An instance that is not connected to this node may still hold the prepared branch. The
     /// deadline is Seata's, extended after an outage so that this instance can reconnect.
-    private boolean hasWaitedForXaBranch(BranchCall call, SeataBranchTarget target, List<SeataConnection> asked) {
+    private boolean hasWaitedForXaBranch(
+            BranchCall call, SeataBranchTarget target, List<SeataConnection> asked) {
         if (call.op() == BranchOperation.ROLLBACK && target.client().isEmpty()) {
             // Format level 4 cannot store that a branch failed in phase one, which is the usual
             // cause. The earlier branches keep their rows locked during this wait.
             return call.attempt() >= UNREPORTED_ROLLBACK_ATTEMPTS;
         }
         // Ending a commit early would lose it, so every long gap restarts its wait.
-List<SeataConnection> connections = call.op() == BranchOperation.ROLLBACK ? asked : List.of();
-return unknown.recordUnknown(call.gid(), call.branch(), connections) && transactions
+        List<SeataConnection> connections =
+                call.op() == BranchOperation.ROLLBACK ? asked : List.of();
+        return unknown.recordUnknown(call.gid(), call.branch(), connections)
+                && transactions
                         .find(call.gid())
                         .filter(SeataBranchCaller::isPastXaDeadline)
                         .isPresent();

@@ -1,9 +1,9 @@
 package io.mainstay.head.seata;
-import java.util.Collections;
-import java.util.List;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
@@ -52,7 +52,9 @@ final class UnknownXaBranchTracker {
         Key key = new Key(xid, branch);
         Wait old = waits.get(key);
         long first = now;
-        if (old != null && (now - old.lastNanos() <= MAX_GAP_NANOS || !Collections.disjoint(old.connections(), connections))) {
+        if (old != null
+                && (now - old.lastNanos() <= MAX_GAP_NANOS
+                        || !Collections.disjoint(old.connections(), connections))) {
             first = old.firstNanos();
         }
         waits.put(key, new Wait(first, now, connections));

@@ -15,9 +15,9 @@ import java.util.TreeMap;
 /// that release still load after an upgrade. There are two such settings:
 /// - an invalid `list-of-servers` in a route's metadata;
 /// - an unknown `RequestRateLimiter` key resolver whose name contains "principal".
-public final class LegacyValues {
+public final class LegacyRouteSanitizer {
 
-    private LegacyValues() {}
+    private LegacyRouteSanitizer() {}
 
     public static RoutePlan removeInvalid(RoutePlan plan) {
         PlanSettings settings = new PlanSettings(plan.settings());

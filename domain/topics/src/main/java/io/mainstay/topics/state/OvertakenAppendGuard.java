@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// taking effect out of order. Applies only to a [CheckedAppend].
 ///
 /// Duplicate batches, sequence gaps and fenced epochs are detected afterwards, by [ProducerState].
-final class ProducerChecks {
+final class OvertakenAppendGuard {
 
-    private ProducerChecks() {}
+    private OvertakenAppendGuard() {}
 
     /// Returns the reply if the batch must not be stored.
     ///

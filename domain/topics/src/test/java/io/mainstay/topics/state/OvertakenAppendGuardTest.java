@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import java.nio.ByteBuffer;
 
 /// Checks overtaken batches and markers of a producer whose epoch does not change.
-class ProducerChecksTest {
+class OvertakenAppendGuardTest {
 
     private static final long PARTITION = 1;
     private static final long PRODUCER = 9;

@@ -5,4 +5,4 @@ package io.mainstay.gateway.route;
 /// @param source the offending clause, route or plan, from which a file reader can find the line
 /// @param routeId empty if the error is not specific to one route
 /// @param message states the problem and the allowed values
-public record PlanProblem(Object source, String routeId, String message) {}
+public record RoutePlanError(Object source, String routeId, String message) {}
