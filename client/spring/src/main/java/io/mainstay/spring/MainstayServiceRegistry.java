@@ -100,8 +100,8 @@ public final class MainstayServiceRegistry implements ServiceRegistry<MainstayRe
 
     /// Returns the status that this application requested last, or UNKNOWN if it is not registered.
     @Override
-    @SuppressWarnings(
-            "unchecked") // The interface leaves the type open; callers only print the value.
+    // The interface leaves the type open; callers only print the value.
+    @SuppressWarnings("unchecked")
     public <T> T getStatus(MainstayRegistration registration) {
         return (T) status().name();
     }

@@ -116,9 +116,8 @@ final class AbandonableAttempt<T> implements Runnable {
         closeQuietly(response);
     }
 
-    @SuppressWarnings(
-            "EmptyCatch") // The connection is closed regardless, and no caller is waiting for the
-                          // response.
+    // The connection is closed regardless, and no caller is waiting for the response.
+    @SuppressWarnings("EmptyCatch")
     static void closeQuietly(@Nullable Object response) {
         if (response instanceof AutoCloseable closeable) {
             try {

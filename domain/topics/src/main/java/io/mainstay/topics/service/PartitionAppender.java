@@ -6,7 +6,6 @@ import io.mainstay.platform.Platform;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.AppendOutcome.Reason;
 import io.mainstay.topics.api.TopicSetting;
-import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicStore.Leadership;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;

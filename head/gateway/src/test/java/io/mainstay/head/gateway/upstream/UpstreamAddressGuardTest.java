@@ -31,7 +31,7 @@ class UpstreamAddressGuardTest {
     void ownPortsAreForbiddenEvenIfConfigured() throws Exception {
         for (boolean loopback : new boolean[] {true, false}) {
             assertThat(guard(loopback).rejectionReason(address(127, 0, 0, 1), 8700, true))
-                    .isEqualTo("port 8700 is one of this node's own");
+                    .isEqualTo("port 8700 is one of this node's own ports");
         }
         assertThat(guard(false).rejectionReason(address(192, 0, 2, 1), 8700, false)).isEmpty();
     }
