@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
-/// The health of a node, parsed from its overview. For a node that reports no health state, it is
-/// derived from the raft group roles.
+/// The health of a node, parsed from the admin API's overview response. For a node that reports no
+/// health state, it is derived from the raft group roles.
 ///
 /// @param state `HEALTHY`, `DEGRADED` or `NOT_SERVING`
 record HealthSummary(String state, List<Problem> problems) {

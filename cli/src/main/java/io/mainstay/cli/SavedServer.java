@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// The address and credentials of one node.
+/// The address and credentials of one node, saved under a name for later CLI commands.
 ///
 /// @param url its admin address
 /// @param token the admin API token, or `null`

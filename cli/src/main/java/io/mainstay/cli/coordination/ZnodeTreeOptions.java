@@ -10,7 +10,8 @@ import picocli.CommandLine.Option;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/// The `--tree` option of the znode commands, and the admin API requests that they share.
+/// The `--tree` option of the znode commands, and the admin API requests that they share. A node
+/// can serve several ZooKeeper trees on different ports; the option selects one by number.
 final class ZnodeTreeOptions {
 
     private static final int PAGE_SIZE = 1_000;

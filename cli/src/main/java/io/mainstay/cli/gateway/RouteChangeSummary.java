@@ -5,7 +5,7 @@ import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
-/// Summarizes the node's response to a route change in one line.
+/// Summarizes the node's response to a change of the API gateway's routes in one line.
 final class RouteChangeSummary {
 
     private RouteChangeSummary() {}

@@ -7,7 +7,8 @@ import io.mainstay.cli.ListItemFinder;
 
 import picocli.CommandLine.Parameters;
 
-/// The parameters that identify a limit: a user or virtual host, and the name of the limit.
+/// The parameters that identify a messaging limit: a user or virtual host, and the name of the
+/// limit.
 abstract class LimitTarget {
 
     /// Returns the admin API path of this kind of limit.

@@ -6,7 +6,8 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// Publishes AMQP messages with publisher confirms, then consumes and acks them.
+/// Publishes AMQP messages with publisher confirms, then consumes and acks them. Generates traffic
+/// for the build's training run, in which the JVM records its AOT caches.
 public final class AmqpTrainingClient {
 
     private static final int MESSAGES = 4_000;

@@ -5,7 +5,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/// Produces records to a topic over the Kafka protocol, then fetches them.
+/// Produces records to a topic over the Kafka protocol, then fetches them. Generates traffic for
+/// the build's training run, in which the JVM records its AOT caches.
 public final class KafkaTrainingClient {
 
     private static final int PRODUCE_REQUESTS = 2_000;

@@ -9,7 +9,8 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/// A client connection with length-prefixed frames, as ZooKeeper and Kafka use them.
+/// A client connection with length-prefixed frames, as ZooKeeper and Kafka use them. Used by the
+/// clients that generate traffic while the build records the JVM's AOT caches.
 final class TrainingConnection implements Closeable {
 
     private static final int READ_TIMEOUT_MS = 60_000;

@@ -3,7 +3,8 @@ package io.mainstay.cli.rehearsal;
 import java.io.DataOutputStream;
 import java.io.IOException;
 
-/// Creates, updates and reads znodes over the ZooKeeper protocol.
+/// Creates, updates and reads znodes over the ZooKeeper protocol. Generates traffic for the build's
+/// training run, in which the JVM records its AOT caches.
 public final class ZooKeeperTrainingClient {
 
     private static final int ITERATIONS = 2_000;

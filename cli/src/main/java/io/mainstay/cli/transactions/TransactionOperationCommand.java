@@ -11,7 +11,8 @@ import picocli.CommandLine.Parameters;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// Base class for an operator's intervention in one transaction. Requires a reason.
+/// Base class for an operator's intervention in one global (cross-service) transaction, such as a
+/// retry. Requires a reason.
 abstract class TransactionOperationCommand extends AdminCommand {
 
     @Parameters(index = "0", paramLabel = "GID", description = "Global transaction id.")

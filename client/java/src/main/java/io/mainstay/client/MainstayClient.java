@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// per process is enough. Thread-safe.
 ///
 /// The client connects in the background. While no node is reachable it neither blocks nor fails:
-/// registrations stay pending, and views keep their last contents and are marked stale. All its
-/// threads are daemon threads.
+/// registrations stay pending, and views (local snapshots of a service's instances) keep their last
+/// contents and are marked stale. All its threads are daemon threads.
 ///
 /// ```java
 /// try (var client = MainstayClient.connect(ClientOptions.builder().addresses("localhost:8701").build())) {

@@ -3,7 +3,8 @@ package io.mainstay.client;
 import java.util.concurrent.CompletableFuture;
 
 /// An instance that the client keeps registered until it is cancelled or the client is closed. The
-/// registration survives lost connections, node restarts and expired leases. Thread-safe.
+/// registration survives lost connections, node restarts and expired leases (the time for which an
+/// instance stays registered without a heartbeat). Thread-safe.
 public interface Registration extends AutoCloseable {
 
     /// Returns the desired state of the instance, which a node may not have acknowledged yet.

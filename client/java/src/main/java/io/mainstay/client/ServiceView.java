@@ -2,7 +2,8 @@ package io.mainstay.client;
 
 import java.util.List;
 
-/// The client's snapshot of one service's instances at one revision. Immutable.
+/// The client's snapshot of one service's instances at one revision. The revision is the raft
+/// offset of the service's last change. Immutable.
 ///
 /// @param service the service name in lower case
 /// @param revision the revision reported by the node; 0 before the first update. Never decreases

@@ -9,10 +9,10 @@ import java.util.Map;
 
 /// The state of the registry connection, for the health and info endpoints.
 ///
-/// An unreachable registry does not make the application unhealthy: it keeps its cached views, and
-/// a platform that restarted every application whenever a node restarts would make the outage
-/// worse. The status is therefore `UNKNOWN` in that case. It is `DOWN` only if a node rejects the
-/// application, which an operator must fix.
+/// An unreachable registry does not make the application unhealthy: it keeps its cached instance
+/// lists, and a platform that restarted every application whenever a node restarts would make the
+/// outage worse. The status is therefore `UNKNOWN` in that case. It is `DOWN` only if a node
+/// rejects the application, which an operator must fix.
 ///
 /// @param status `UP`, `UNKNOWN` or `DOWN`
 public record ConnectionReport(String status, Map<String, Object> details) {

@@ -10,7 +10,8 @@ import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 
-/// A route's fallback as an HTTP response, returned when the call to the service fails.
+/// The fixed HTTP response that a service's gateway route configures as its fallback. Returned when
+/// the call to the service fails.
 final class FallbackHttpResponse implements ClientHttpResponse {
 
     private final CallPolicy.Fallback fallback;

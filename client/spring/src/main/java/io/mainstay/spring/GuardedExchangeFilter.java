@@ -22,9 +22,9 @@ import reactor.core.publisher.Mono;
 
 import java.time.Duration;
 
-/// Applies the policy of a service's gateway route to load-balanced `WebClient` calls, including
-/// interface clients built on it. Each attempt picks an instance again, and is cancelled if it
-/// times out. Non-blocking.
+/// Applies the policy of a service's gateway route (timeouts, retries, bulkhead, circuit breaker
+/// and fallback) to load-balanced `WebClient` calls, including interface clients built on it. Each
+/// attempt picks an instance again, and is cancelled if it times out. Non-blocking.
 final class GuardedExchangeFilter implements ExchangeFilterFunction {
 
     private final ExchangeFilterFunction balancer;

@@ -22,8 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// Applies the policy of a service's gateway route, including its timeouts, to load-balanced Feign
-/// clients. Clients with a fixed URL are unchanged. Each attempt picks an instance again.
+/// Applies the policy of a service's gateway route (timeouts, retries, bulkhead, circuit breaker
+/// and fallback) to load-balanced Feign clients. Clients with a fixed URL are unchanged. Each
+/// attempt picks an instance again.
 ///
 /// Public only because Feign calls it by reflection.
 public final class GuardedFeignClients implements Capability, Ordered {

@@ -16,8 +16,9 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Applies the policy of a service's gateway route to load-balanced calls of `RestTemplate`,
-/// `RestClient` and interface clients. Each attempt picks an instance again.
+/// Applies the policy of a service's gateway route (timeouts, retries, bulkhead, circuit breaker
+/// and fallback) to load-balanced calls of `RestTemplate`, `RestClient` and interface clients. Each
+/// attempt picks an instance again.
 final class GuardedLoadBalancerClient implements LoadBalancerClient {
 
     private static final int HTTP_OK = 200;

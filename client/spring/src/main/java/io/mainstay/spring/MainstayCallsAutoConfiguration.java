@@ -28,8 +28,8 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 
-/// Applies the policies of gateway routes to load-balanced calls. Enable it with
-/// `mainstay.calls.node=http://localhost:8700`.
+/// Applies the policies of gateway routes (timeouts, retries, bulkhead, circuit breaker and
+/// fallback) to load-balanced calls. Enable it with `mainstay.calls.node=http://localhost:8700`.
 @AutoConfiguration(
         beforeName = "org.springframework.cloud.loadbalancer.config.LoadBalancerAutoConfiguration")
 @ConditionalOnClass({LoadBalancerClient.class, ClientHttpResponse.class})

@@ -4,7 +4,8 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 
 import java.time.Duration;
 
-/// Settings for applying gateway route policies to load-balanced calls.
+/// Settings for applying gateway route policies (timeouts, retries, bulkhead, circuit breaker and
+/// fallback) to load-balanced calls.
 @ConfigurationProperties("mainstay.calls")
 public class MainstayCallsProperties {
 

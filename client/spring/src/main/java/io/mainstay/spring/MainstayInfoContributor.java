@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// Contributes `mainstay` to `/actuator/info`: the connection state and a summary of each
-/// subscribed service's view.
+/// subscribed service's instances, as the client last received them.
 public final class MainstayInfoContributor implements InfoContributor {
     private final MainstayClient client;
 

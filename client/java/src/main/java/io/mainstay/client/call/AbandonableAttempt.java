@@ -11,8 +11,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// An attempt that runs on its own thread, so that the caller can abandon it. Abandoning interrupts
-/// the thread and closes any late response.
+/// One attempt of a call to a service. It runs on its own thread, so that the caller can abandon
+/// it. Abandoning interrupts the thread and closes any late response.
 final class AbandonableAttempt<T> implements Runnable {
 
     private final Attempt<T> attempt;

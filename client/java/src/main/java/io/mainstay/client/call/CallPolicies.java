@@ -20,7 +20,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/// Caches the call policies of services and refreshes them periodically from a node. A route change
+/// Caches the call policies of services and refreshes them periodically from a node. A [CallPolicy]
+/// holds the timeouts, retries and other settings of the service's gateway route. A route change
 /// applies to calls within one refresh interval. While the node is unreachable, the cached policies
 /// stay in effect. Thread-safe; never blocks.
 public final class CallPolicies implements AutoCloseable {

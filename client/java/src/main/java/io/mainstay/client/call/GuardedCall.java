@@ -5,8 +5,9 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// One call under its service's policy, for callers that run the attempts themselves. It holds one
-/// of the service's bulkhead permits until it is closed.
+/// One call under its service's [CallPolicy] (timeouts, retries, bulkhead, circuit breaker and
+/// fallback), for callers that run the attempts themselves. It holds one of the service's bulkhead
+/// permits until it is closed.
 ///
 /// ```java
 /// long timeoutMs = call.begin();          // CallRefusedException if the circuit breaker is open

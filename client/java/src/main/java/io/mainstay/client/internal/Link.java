@@ -31,9 +31,10 @@ import java.util.concurrent.TimeUnit;
 /// Maintains one stream to one node: connects, performs the handshake, sends heartbeats, detects an
 /// unresponsive node or a pause of this process, and reconnects.
 ///
-/// After a third of the lease without a frame from the node, the next heartbeat requests a response
-/// (a ping). After a whole lease without a frame, the client drops the connection. A half-open
-/// connection is therefore detected within about one lease, independently of TCP.
+/// The lease is the time for which an instance stays registered without a heartbeat. After a third
+/// of the lease without a frame from the node, the next heartbeat requests a response (a ping).
+/// After a whole lease without a frame, the client drops the connection. A half-open connection is
+/// therefore detected within about one lease, independently of TCP.
 public final class Link {
     private static final Logger LOG = LoggerFactory.getLogger(Link.class);
 

@@ -21,7 +21,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// Tracks the desired registrations of this process and reconciles them with the node.
+/// Tracks the service instances that this process wants registered, and reconciles them with the
+/// node.
 ///
 /// The desired state is kept until it is cancelled; the node's acknowledgments are valid only
 /// within one session. An invalid registration is not resent until it changes. Transient failures

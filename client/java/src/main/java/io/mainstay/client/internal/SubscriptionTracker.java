@@ -23,7 +23,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/// Tracks the subscriptions of this process and applies the node's updates to their views.
+/// Tracks the subscriptions of this process and applies the node's updates to their views, the
+/// local snapshots of each service's instances.
 ///
 /// The node keeps one subscription per service. If all local subscribers of a service use the same
 /// selector, the node filters. Otherwise the node sends all instances, and each subscriber filters

@@ -3,7 +3,8 @@ package io.mainstay.client.internal;
 import io.mainstay.registry.v1.ClientFrame;
 import io.mainstay.registry.v1.ServerFrame;
 
-/// Opens streams to nodes.
+/// Opens the bidirectional streams on which the service registry client exchanges frames with
+/// nodes.
 public interface Transport extends AutoCloseable {
 
     /// Starts connecting. `listener` is called on the event loop, at the latest when the stream

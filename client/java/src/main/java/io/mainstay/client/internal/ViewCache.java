@@ -24,8 +24,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
-/// Stores the latest views on disk, one file per service and selector. A client that starts while
-/// no node is reachable uses them to find its services.
+/// Stores the latest views (snapshots of a service's instances) on disk, one file per service and
+/// [Selector]. A client that starts while no node is reachable uses them to find its services.
 ///
 /// A file is replaced atomically by a rename. A corrupt file, or one in another format version, is
 /// ignored. Writes are delayed by one second and run on the callback thread, so heartbeats never

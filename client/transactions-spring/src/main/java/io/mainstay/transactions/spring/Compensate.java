@@ -15,8 +15,9 @@ import java.lang.annotation.Target;
 /// public void putBack(Order order) { … }
 /// ```
 /// Both methods run in a transaction of the application's database (the caller's, or a new one)
-/// that also inserts a barrier row. Even with duplicate or late calls, the step runs once and is
-/// compensated at most once, and never without having run.
+/// that also inserts a barrier row, which records the call in order to deduplicate it. Even with
+/// duplicate or late calls, the step runs once and is compensated at most once, and never without
+/// having run.
 ///
 /// The compensation may run in another instance of the application, and is retried until it returns
 /// normally. All steps are compensated concurrently, so no compensation may depend on another.

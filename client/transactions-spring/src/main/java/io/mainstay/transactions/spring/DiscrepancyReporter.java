@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 
 /// Periodically reports this application's completed branches to the node, and logs a warning for
-/// each discrepancy with the node's log.
+/// each discrepancy with the node's log. A branch is one service's part of a global transaction.
 final class DiscrepancyReporter implements SmartInitializingSingleton, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiscrepancyReporter.class);
