@@ -4,9 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks invariants that only a bug can break. Always enabled.
 ///
-/// The surrounding code never catches a failed check; in a raft group it fences the group. Input
-/// from untrusted clients, and the behavior of disks and peers, are not invariants. Handle those as
-/// errors instead.
+/// The surrounding code never catches a failed check; in a raft group it fences the group, which
+/// takes it out of service on this node. Input from untrusted clients, and the behavior of disks
+/// and peers, are not invariants. Handle those as errors instead.
 public final class Check {
 
     private Check() {}

@@ -4,8 +4,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// A lookup by type through which the components of a node share their APIs: those of domains, and
-/// those of heads. The code that assembles the node thus needs no wiring for them. Thread-safe.
+/// A lookup by type through which the components of a node share their APIs: those of domains
+/// (features such as messaging), and those of heads (protocol listeners). The code that assembles
+/// the node thus needs no wiring for them. Thread-safe.
 public final class NodeServices {
 
     private final Map<Class<?>, Object> byType = new ConcurrentHashMap<>();

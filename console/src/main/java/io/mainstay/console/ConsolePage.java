@@ -1,6 +1,6 @@
 package io.mainstay.console;
 
-/// The class path location of the built console.
+/// The class path location of the web console's built files.
 public final class ConsolePage {
 
     /// The directory on the class path, without a leading or trailing slash. Its `files.sha256`

@@ -12,7 +12,8 @@ import java.sql.SQLException;
 
 import javax.sql.DataSource;
 
-/// Runs work behind a barrier, in the caller's database transaction or in a new one.
+/// Runs work idempotently, in the caller's database transaction or in a new one. A [Barrier]
+/// inserts a row in the same transaction, so that duplicated or reordered calls are skipped.
 final class TransactionalBarrierRunner {
 
     private final DataSource database;

@@ -16,8 +16,9 @@ import java.util.regex.Pattern;
 
 import javax.sql.DataSource;
 
-/// Builds a report of a service's completed branches from its barrier rows. The node compares the
-/// report with its transaction log.
+/// Builds a report of the transaction branches that a service has completed, from the rows that
+/// [Barrier] inserts to deduplicate their calls. The node compares the report with its transaction
+/// log.
 final class BarrierReport {
 
     /// Max rows per report.

@@ -10,7 +10,8 @@ import java.time.Instant;
 
 import javax.sql.DataSource;
 
-/// The SQL for the barrier table, including the differences between databases.
+/// The SQL for the table in which [Barrier] records the calls of transaction branches to
+/// deduplicate them. Covers the differences between databases.
 final class BarrierTable {
 
     private static final String COLUMNS =

@@ -1,6 +1,7 @@
 package io.mainstay.transactions.client;
 
-/// A mismatch between a service's barrier rows and the node's transaction log.
+/// A mismatch between the calls that a service has recorded in its database (its [Barrier] rows)
+/// and the node's log of distributed transactions.
 ///
 /// @param gid the global transaction id
 /// @param branch the id of the service's branch

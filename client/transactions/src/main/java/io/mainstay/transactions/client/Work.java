@@ -3,8 +3,8 @@ package io.mainstay.transactions.client;
 import java.sql.Connection;
 import java.sql.SQLException;
 
-/// A branch's database work, run in the connection's current transaction. It must not commit or
-/// roll back.
+/// The database work of a branch (one service's part of a distributed transaction), run in the
+/// connection's current transaction. It must not commit or roll back.
 @FunctionalInterface
 public interface Work {
 

@@ -42,7 +42,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Implements [AccessControl] on top of the state machine in `meta`.
+/// Implements [AccessControl] on top of the state machine in `meta`, the raft group for cluster
+/// metadata.
 public final class AccessService implements AccessControl {
 
     private static final Logger LOG = LoggerFactory.getLogger(AccessService.class);

@@ -35,7 +35,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// The state machine for users and for the ports that require credentials, in `meta`.
+/// The state machine for users and for the ports that require credentials (*closed* ports). Runs in
+/// `meta`, the raft group for cluster metadata.
 ///
 /// Invariants: if any user exists, at least one is an admin; no admin is restricted to namespaces;
 /// without users no port is closed.

@@ -17,7 +17,8 @@ import java.util.TreeMap;
 
 /// Encodes and decodes the snapshot of [AccessMachine]. Version 5 is the revision, then for each
 /// user in name order `1, role, name, password hash, created, changed, token count (1 byte),
-/// (label, digest)…, namespaces, tags`, then `0`, the closed ports and the ports kept open.
+/// (label, digest)…, namespaces, tags`, then `0`, the closed ports (those that require credentials)
+/// and the ports kept open.
 ///
 /// Older versions are read but not written. Version 4 lacks [AuthPort#ZOOKEEPER], which is read as
 /// closed if all other ports were. Version 3 lacks ports: all are closed if users exist. Version 2

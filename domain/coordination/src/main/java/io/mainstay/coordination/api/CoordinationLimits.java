@@ -1,6 +1,6 @@
 package io.mainstay.coordination.api;
 
-/// The limits of one tree.
+/// The limits of one znode tree and its sessions.
 ///
 /// @param minSessionMs the min session timeout; a shorter request is raised to it
 /// @param maxSessionMs the max session timeout; a longer request is lowered to it

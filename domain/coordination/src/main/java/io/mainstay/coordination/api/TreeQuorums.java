@@ -1,6 +1,6 @@
 package io.mainstay.coordination.api;
 
-/// Reports the replication state of the trees, for monitoring.
+/// Reports the replication state of each znode tree's raft group, for monitoring.
 @FunctionalInterface
 public interface TreeQuorums {
 

@@ -11,7 +11,7 @@ import io.mainstay.coordination.tree.ZnodeAclCodec;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Encodes the fields of an [Import].
+/// Encodes the fields of an [Import], the command that copies znodes from another ZooKeeper.
 ///
 /// ```
 /// zxid · count · znodes

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// The data of a cache key's znode: `kind · expiry · value`.
+/// An entry of a shared cache, stored as the data of its key's znode: `kind · expiry · value`.
 ///
 /// @param expiresAtMs the Unix time until which the entry is valid
 record CacheEntry(Kind kind, long expiresAtMs, @Nullable String value) {

@@ -41,8 +41,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.ToLongFunction;
 
-/// The coordination domain of a node. Each znode tree is stored entirely in one `SERVICES` raft
-/// group.
+/// Plugs coordination (ZooKeeper-compatible znode trees, sessions and locks) into a node. Each
+/// znode tree is stored entirely in one `SERVICES` raft group.
 public final class CoordinationDomain implements Domain {
 
     private static final String MIN_SESSION = "coordination.min-session-ms";

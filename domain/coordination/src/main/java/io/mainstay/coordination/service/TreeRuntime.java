@@ -9,8 +9,8 @@ import io.mainstay.platform.Platform;
 
 import org.jspecify.annotations.Nullable;
 
-/// The components of one tree on this node: its state machine, its watches and, once the raft
-/// groups run, the service that heads call.
+/// The components of one znode tree on this node: its state machine, its watches and, once the raft
+/// groups run, the service that protocol listeners call.
 final class TreeRuntime {
 
     final int number;

@@ -2,7 +2,7 @@ package io.mainstay.coordination.tree;
 
 import java.util.List;
 
-/// Receives each new tree that the state machine publishes.
+/// Receives each new version of the znode tree that the state machine publishes.
 @FunctionalInterface
 public interface TreeListener {
 

@@ -2,7 +2,7 @@ package io.mainstay.gateway.api;
 
 import io.mainstay.gateway.plan.RoutePlan;
 
-/// One version of the route plan, current or historical.
+/// One version of the [RoutePlan] (the gateway's complete configuration), current or historical.
 ///
 /// @param revision the raft offset of the change that created it
 /// @param atMs the leader's Unix time of that change

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Looks up the clients configured in a plan by their credentials. The settings are
-/// `clients.NAME.api-key`, `.password`, `.secret`, `.certificate`, `.roles` and `.scopes`.
-/// Immutable.
+/// Looks up API clients by their credentials, which are part of the gateway's configuration. The
+/// settings are `clients.NAME.api-key`, `.password`, `.secret`, `.certificate`, `.roles` and
+/// `.scopes`. Immutable.
 public final class ClientCredentialStore {
 
     public static final ClientCredentialStore NONE = new ClientCredentialStore();

@@ -3,7 +3,7 @@ package io.mainstay.gateway.caller;
 import java.util.List;
 import java.util.Map;
 
-/// The identity and credentials of a client that is configured in the plan.
+/// The identity and credentials of an API client that is listed in the gateway's configuration.
 ///
 /// @param apiKeyDigest the digest of its API key; empty if it has none, as for `passwordDigest`
 /// @param secret its request signing secret; empty if it has none

@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
-/// Reads the named and positional arguments of one clause by name. Names are relaxed as in Spring:
-/// `first-backoff` equals `firstBackoff`. Finally, [#rejectUnknown] rejects every argument that was
-/// never read.
+/// Reads the named and positional arguments of one clause (a predicate or filter as declared in a
+/// route) by name. Names are relaxed as in Spring: `first-backoff` equals `firstBackoff`. Finally,
+/// [#rejectUnknown] rejects every argument that was never read.
 public final class ClauseArguments {
 
     private final String clause;

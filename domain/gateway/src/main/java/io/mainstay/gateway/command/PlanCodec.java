@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Encodes and decodes plans and routes for commands and snapshots. Every format that was ever
-/// written must stay readable.
+/// Encodes and decodes plans (complete gateway configurations) and routes for commands and
+/// snapshots. Every format that was ever written must stay readable.
 ///
 /// ```
 /// clause   name, count, (argument, value)…

@@ -5,8 +5,9 @@ import io.mainstay.gateway.plan.RouteDefinition;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Rejects keys outside of the gateway's prefixes that change routing or access in the application
-/// and have no equivalent in a route file.
+/// Checks the keys outside of the gateway's prefixes when a Spring application's configuration is
+/// read as a route file. Rejects those that change routing or access in the application and have no
+/// equivalent in a route file, such as a servlet context path.
 final class ApplicationKeyValidator {
 
     private static final List<String> BASE_PATHS =

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 
 /// Collects the errors (problems) and warnings (notes) of one route file, and the line of each
-/// route and clause.
+/// route and clause (predicate or filter).
 final class FileDiagnostics {
 
     private final Set<Diagnostic> problems = new LinkedHashSet<>();

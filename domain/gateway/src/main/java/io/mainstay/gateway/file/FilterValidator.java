@@ -13,10 +13,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Finds filters that can be built, but would not do what the file intends.
+/// Finds filters in a route file that can be built, but would not do what the file intends.
 ///
 /// These rules apply to files only: the routes that an earlier release stored must still load. A
-/// clause without a line number is such a stored clause.
+/// filter without a line number belongs to such a stored route.
 final class FilterValidator {
 
     /// Filters of which a route runs only one instance.

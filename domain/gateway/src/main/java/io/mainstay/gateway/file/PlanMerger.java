@@ -14,7 +14,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// Adds a file's routes and settings to the current plan, for `route import --add`.
+/// Adds a route file's routes and settings to the current plan (the gateway's complete
+/// configuration), for `route import --add`.
 ///
 /// A route replaces the route with the same id, a setting replaces the setting with the same name,
 /// and default filters replace the current default filters. Nothing is replaced by accident, and no

@@ -16,8 +16,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// The `RequireClient` filter: admits only the clients configured in the plan. A client
-/// authenticates with an API key, HTTP Basic, a request signature or a certificate.
+/// The `RequireClient` filter: admits only the clients listed in the gateway's configuration. A
+/// client authenticates with an API key, HTTP Basic, a request signature or a certificate.
 ///
 /// @param methods the accepted methods among `key`, `basic`, `signature` and `certificate`; one is
 ///     enough

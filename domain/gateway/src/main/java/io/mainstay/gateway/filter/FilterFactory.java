@@ -6,7 +6,8 @@ import io.mainstay.gateway.plan.Clause;
 
 import java.util.List;
 
-/// Creates filters from clauses, using Spring Cloud Gateway's filter names.
+/// Creates filters from clauses (declarations in a route, such as `StripPrefix=1`), using Spring
+/// Cloud Gateway's filter names.
 public final class FilterFactory {
 
     private static final RouteFilter NO_OP = new RouteFilter() {};

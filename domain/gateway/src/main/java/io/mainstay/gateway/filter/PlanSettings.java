@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Looks up a plan's settings by name. Names are relaxed as in Spring: `response-timeout` equals
-/// `responseTimeout`.
+/// Looks up the settings of a [RoutePlan] (the gateway's complete configuration) by name. Names are
+/// relaxed as in Spring: `response-timeout` equals `responseTimeout`.
 public final class PlanSettings {
 
     private final SortedMap<String, String> values = new TreeMap<>();

@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Holds the tokens that this node has leased from shared buckets and not spent yet. It leases 100
-/// ms worth of tokens at a time, so a busy limit costs ten writes per second and node, regardless
-/// of the request rate. Thread-safe.
+/// Holds the rate limit tokens that this node has leased from cluster-wide token buckets and not
+/// spent yet. It leases 100 ms worth of tokens at a time, so a busy limit costs ten writes per
+/// second and node, regardless of the request rate. Thread-safe.
 public final class TokenLeaseCache {
 
     /// Unused tokens expire after this time, because the bucket has refilled meanwhile.

@@ -20,8 +20,9 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/// Creates predicates from clauses, using Spring Cloud Gateway's predicate names. The router
-/// builder creates the Weight, Share and Version predicates itself.
+/// Creates predicates from clauses (declarations in a route, such as `Path=/orders/**`), using
+/// Spring Cloud Gateway's predicate names. The router builder creates the Weight, Share and Version
+/// predicates itself.
 public final class PredicateFactory {
 
     private static final List<String> NAMES =

@@ -20,8 +20,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/// Matches requests against the compiled routes of one plan. Immutable and shared by all threads: a
-/// change creates a new router, and a request finishes with the router that it started with.
+/// Matches requests against the compiled routes of a [RoutePlan] (the gateway's complete
+/// configuration). Immutable and shared by all threads: a change creates a new router, and a
+/// request finishes with the router that it started with.
 public final class Router {
 
     private final RoutePlan plan;

@@ -34,7 +34,8 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/// Compiles a plan into a [Router], or reports all of the plan's problems at once.
+/// Compiles a [RoutePlan] (the gateway's complete configuration) into a [Router], or reports all of
+/// the plan's problems at once.
 public final class RouterBuilder {
 
     private static final long DEFAULT_CONNECT_TIMEOUT_MS = 10_000;

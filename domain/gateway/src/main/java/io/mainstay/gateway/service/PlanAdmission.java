@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Rejects a plan that a node could not apply. Once it is in the log, every node applies it again
-/// at every start, so the check has to come before the proposal.
+/// Rejects a [RoutePlan] (the gateway's complete configuration) that a node could not apply. Once
+/// it is in the raft log, every node applies it again at every start, so the check has to come
+/// before the proposal.
 final class PlanAdmission {
 
     /// The estimated size of a compiled route with its metrics, doubled because old and new coexist

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// The difference between two plans. Also derives plans with one route added, replaced or removed.
+/// The difference between two plans (complete gateway configurations). Also derives plans with one
+/// route added, replaced or removed.
 ///
 /// @param added route ids in the order of the newer plan, as is `changed`; `removed` is in the
 ///     order of the older plan

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 
-/// A message that a head builds itself, for example to publish it through a management API.
+/// A message that a protocol listener builds itself, for example to publish it through a management
+/// API.
 ///
 /// @param ttlMs the per-message TTL, or -1 for none
 /// @param publishId the deduplication id, or `null` if the publisher does not number its messages

@@ -2,7 +2,7 @@ package io.mainstay.messaging.api;
 
 import io.mainstay.messaging.message.FieldTable;
 
-/// An immutable view of one incarnation of a queue.
+/// An immutable view of one incarnation of a queue, from its declaration to its deletion.
 ///
 /// @param id never reused, so a queue that is deleted and declared again is a different queue
 /// @param group the raft group that stores its messages

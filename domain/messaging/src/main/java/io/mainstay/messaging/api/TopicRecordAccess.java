@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// Gives topic-backed streams access to the records of topics. The topics domain implements it, and
-/// starts after messaging. Thread-safe and non-blocking.
+/// Gives stream queues that are backed by a Kafka-style topic access to its records. The topics
+/// domain implements it, and starts after messaging. Thread-safe and non-blocking.
 public interface TopicRecordAccess {
 
     /// Creates the topic with one partition unless it exists.

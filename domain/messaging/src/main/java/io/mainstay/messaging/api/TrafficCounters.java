@@ -5,9 +5,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiPredicate;
 
-/// Counts client traffic since the process started, for monitoring. The heads update these
-/// counters; queues have their own, see [QueueStats]. Callers on a hot path accumulate locally and
-/// add once per event-loop iteration. Thread-safe.
+/// Counts client traffic since the process started, for monitoring. The protocol listeners update
+/// these counters; queues have their own, see [QueueStats]. Callers on a hot path accumulate
+/// locally and add once per event-loop iteration. Thread-safe.
 public final class TrafficCounters {
 
     /// The upper bounds of the message size histogram. One more bucket holds all larger messages.

@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Manages the delayed exchanges of one data group on its leader. Apply thread only.
+/// Manages the delayed exchanges of one data group (a raft group that stores queues) on its leader.
+/// A delayed exchange holds each message until its `x-delay` has passed. Apply thread only.
 public final class DelayedExchangeManager {
 
     private final QueueMachine machine;

@@ -5,7 +5,8 @@ import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 
 import java.util.concurrent.Executor;
 
-/// The publishing side of a session. Receives publish outcomes on its own executor.
+/// The publishing side of a queue session (one connection's access to queues). Receives publish
+/// outcomes on its own executor.
 public interface PublishSink {
 
     Executor executor();

@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Proposes commands to one data group, in order. Thread-safe.
+/// Proposes commands to one data group (a raft group that stores queues), in order. Thread-safe.
 ///
 /// Messages of all connections share proposals (group commit): those that arrive while proposals
 /// are in flight join the next one. A single message is sent at once, and a burst is sent in

@@ -2,7 +2,8 @@ package io.mainstay.messaging.queue.leader;
 
 import io.mainstay.common.NumberedEnum;
 
-/// The result of a transaction's step in one raft group.
+/// The result of one step of committing a messaging transaction, in one of the raft groups that
+/// store its queues.
 public enum CommitResult implements NumberedEnum {
     DONE(0),
     /// A full queue rejected a message. Everything else was applied.

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// The event loop's side of a subscription. The apply thread's side is [QueueConsumerState].
+/// A consumer's subscription to a queue, as its connection's event loop sees it.
+/// [QueueConsumerState] is its counterpart on the raft group's apply thread.
 final class ConsumerHandle implements QueueConsumer {
 
     private final QueueDispatcher dispatcher;
