@@ -30,8 +30,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Plugs messaging into the node. The topology is stored in `meta`, and the queues' messages in
-/// raft groups of the kinds `DATA` and `SCRATCH`.
+/// Plugs messaging into the node. The topology (exchanges, queues and bindings) is stored in
+/// `meta`, the cluster's metadata raft group. The queues' messages are stored in raft groups of the
+/// kinds `DATA` and, for exclusive and non-durable queues, `SCRATCH`.
 public final class MessagingDomain implements Domain {
 
     private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);

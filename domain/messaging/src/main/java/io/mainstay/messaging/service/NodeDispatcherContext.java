@@ -28,7 +28,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Connects the dispatchers of this node to the rest of messaging. Thread-safe.
+/// Connects the dispatchers of this node, which each deliver the messages of one raft group, to the
+/// rest of messaging. Thread-safe.
 ///
 /// @param tracer `null` if tracing is off
 /// @param readers loads the messages that are no longer in memory

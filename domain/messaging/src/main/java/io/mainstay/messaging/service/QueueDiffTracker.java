@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Tracks the queues that the dispatchers know, including delay queues, and computes how each new
-/// topology view differs. Confined to the apply thread.
+/// Computes which queues each new topology view adds, changes or deletes, for the dispatchers that
+/// deliver their messages. Includes delay queues, which hold the messages of delayed exchanges.
+/// Confined to the apply thread.
 public final class QueueDiffTracker {
 
     private final Map<String, VhostView> vhosts = new HashMap<>();

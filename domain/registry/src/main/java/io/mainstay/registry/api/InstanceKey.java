@@ -1,6 +1,6 @@
 package io.mainstay.registry.api;
 
-/// Identifies one instance.
+/// Identifies one instance of a service in the registry.
 ///
 /// @param namespace isolates names and permissions; `default` unless the client specifies one
 /// @param service upper case, as in Eureka; compared case-sensitively

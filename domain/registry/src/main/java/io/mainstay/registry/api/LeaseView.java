@@ -1,6 +1,7 @@
 package io.mainstay.registry.api;
 
-/// The soft state of one lease, for display.
+/// The soft (unreplicated) state of one service instance's lease, which its heartbeats renew. For
+/// display.
 ///
 /// @param lastHeartbeatAgeMs time since the last heartbeat, or since the lease was restarted
 /// @param remainingMs time until the lease expires; negative while its eviction is suspended

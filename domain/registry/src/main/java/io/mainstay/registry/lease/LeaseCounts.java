@@ -1,7 +1,7 @@
 package io.mainstay.registry.lease;
 
-/// One node's counts over the leases of the raft groups that it leads. Eviction protection uses the
-/// sum over all nodes.
+/// One node's counts over the leases of the raft groups that it leads. Eviction protection, which
+/// suspends evictions when many instances miss their heartbeats, uses the sum over all nodes.
 ///
 /// @param expected instances that should have sent a heartbeat
 /// @param missing expected instances that did not

@@ -13,7 +13,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// Selects the instances of a service that a subscriber wants. Immutable. Equivalent selectors are
-/// equal, and their subscribers share one feed.
+/// equal, and their subscribers share one [SelectionFeed]: the matching instances and their recent
+/// changes.
 ///
 /// @param zones sorted; an instance must be in one of them. Empty matches every zone
 /// @param labels an instance must have all of them. If it lacks a label, its metadata entry of that

@@ -1,7 +1,8 @@
 package io.mainstay.registry.push;
 
-/// Receives the pushes of one subscription on a head's connection. Called by the push thread or by
-/// the caller of [PushSubscription#onReady()], never concurrently. Must not block.
+/// Receives the service changes that are pushed to one subscription, and sends them on the client's
+/// connection. Called by the push thread or by the caller of [PushSubscription#onReady()], never
+/// concurrently. Must not block.
 public interface PushSubscriber {
 
     /// Returns whether the connection can take more data. If not, the subscriber must call

@@ -11,9 +11,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// The push state of a service that has subscribers: its current view, and one feed per selector.
-/// Feeds are added and removed only inside the engine's atomic update of this service's channel
-/// entry. Any thread may read.
+/// The push state of a service that has subscribers: its current view, and one [SelectionFeed] (the
+/// matching instances and their recent changes) per instance filter that subscribers use. Feeds are
+/// added and removed only inside the [PushEngine]'s atomic update of this service's channel entry.
+/// Any thread may read.
 final class ServiceChannel {
 
     private final ServiceName name;

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.function.Function;
 
-/// The changes between two revisions of a service, as seen through one selector. Immutable. All
-/// subscribers with that selector and the same revision share one object, so a head encodes it only
-/// once.
+/// The changes between two revisions of a service, limited to the instances that match one
+/// [InstanceSelector]. Immutable. All subscribers with that selector and the same revision share
+/// one object, so a protocol listener encodes it only once.
 public final class ServiceDelta {
 
     private final ServiceName service;

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 
-/// Sends lease queries and requests to resume evictions to the leader of a service's raft group,
-/// and serves them for the groups that this node leads.
+/// Sends lease queries and requests to resume suspended evictions of instances to the leader of a
+/// service's raft group, and serves them for the groups that this node leads.
 final class LeaseRpcService {
 
     private static final RpcMethod<ServiceName, List<LeaseView>> LEASES =

@@ -2,7 +2,8 @@ package io.mainstay.registry.session;
 
 import io.mainstay.registry.api.LeaseTerms;
 
-/// The timeouts that a streaming client and this node negotiated.
+/// The timeouts that this node negotiated with a streaming client: a registry client that keeps a
+/// connection open.
 ///
 /// @param lease the lease of the client process: it sends a frame every interval, and expires after
 ///     the duration without one

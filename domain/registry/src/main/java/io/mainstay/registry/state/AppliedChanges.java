@@ -6,7 +6,8 @@ import io.mainstay.registry.api.ServiceInstancesView;
 
 import java.util.List;
 
-/// The changes that one raft group's state machine publishes at once.
+/// A batch of service instance changes that one raft group's state machine has applied, and makes
+/// visible to readers at once.
 ///
 /// @param services the current views of the changed services; a removed service has no instances
 /// @param changes in apply order; an instance may occur more than once

@@ -9,7 +9,8 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 
-/// The changes of one namespace within the delta window.
+/// The service instance changes of one namespace within the delta window: the time for which a
+/// change stays in the delta that clients poll.
 ///
 /// All views share one append-only array. A view records its start and end index, and drops
 /// superseded entries when it is first read, so the cost of a publish is proportional to what it

@@ -22,7 +22,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/// The views of all namespaces of this node. Thread-safe.
+/// Holds this node's current [RegistryView], an immutable snapshot of services and their instances,
+/// for each namespace. Thread-safe.
 public final class RegistryViews implements AppliedChanges.Sink {
     private static final Logger LOG = LoggerFactory.getLogger(RegistryViews.class);
 

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 
-/// The properties of a producer's batch that a protocol head checks against its request.
+/// The properties of a producer's batch that a protocol listener checks against the request that
+/// carries the batch.
 ///
 /// @param malformed the rejection if the bytes are not exactly one batch; the other fields are then
 ///     false

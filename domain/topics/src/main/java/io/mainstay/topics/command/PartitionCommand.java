@@ -2,8 +2,8 @@ package io.mainstay.topics.command;
 
 import io.mainstay.common.NumberedEnum;
 
-/// A command for [PartitionsMachine]. It identifies a partition by the id that `meta` assigned,
-/// which is never reused.
+/// A command for [PartitionsMachine]. It identifies a partition by the id assigned by `meta`, the
+/// cluster's metadata raft group. An id is never reused.
 public sealed interface PartitionCommand {
 
     /// Appends a record batch, which gets the next offsets.

@@ -12,8 +12,9 @@ import java.util.List;
 
 /// Changes the state of a producer transaction. See [ProducerTransactions].
 ///
-/// [Begin], [Add], [End] and [Ended] are written below format level 5, the others from that level
-/// on. Fields named `spareId` hold a random producer id, which is used if a new one is needed.
+/// [Begin], [Add], [End] and [Ended] are written while the cluster's format level (the version of
+/// its stored formats) is below 5, the others from that level on. Fields named `spareId` hold a
+/// random producer id, which is used if a new one is needed.
 public sealed interface ProducerTransactionCommand {
 
     /// The format level of the first four commands.

@@ -6,7 +6,8 @@ import io.mainstay.topics.api.TopicChange;
 import java.util.Map;
 import java.util.UUID;
 
-/// A command for [TopicsMachine], which holds the topic metadata in `meta`.
+/// A command for [TopicsMachine], which holds the topic metadata in `meta`, the cluster's metadata
+/// raft group.
 public sealed interface TopicMetadataCommand {
 
     /// A change that a client requested.

@@ -26,7 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Converts between the batches of Kafka's group coordinator and the replicated table.
+/// Converts between the batches of Kafka's group coordinator and the replicated key-value table in
+/// which a raft group stores the coordinator's records.
 final class CoordinatorRecordConverter {
 
     private static final int MIRROR_BATCH_BYTES = 64 << 10;

@@ -21,8 +21,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/// Replicates the batches that a coordinator writes between one load and the next, in order and
-/// without gaps.
+/// Replicates the batches that Kafka's group coordinator writes to the key-value table that stores
+/// its state, in order and without gaps. Covers the writes between one load of that state and the
+/// next.
 ///
 /// One proposal is in flight at a time, and it is valid only in the term of the load. After a
 /// failure nothing more is proposed. So the table holds a prefix of what this coordinator wrote,

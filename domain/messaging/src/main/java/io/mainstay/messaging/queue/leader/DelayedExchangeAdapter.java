@@ -11,7 +11,8 @@ import io.mainstay.messaging.queue.delay.DelayedExchangeContext;
 
 import java.util.function.Consumer;
 
-/// Gives delayed exchanges the services of their raft group's [QueueDispatcher].
+/// Gives delayed exchanges the services of their raft group's [QueueDispatcher], which delivers the
+/// group's messages: timers, proposals, message loading and stats.
 record DelayedExchangeAdapter(QueueDispatcher dispatcher, DispatcherContext context)
         implements DelayedExchangeContext {
 

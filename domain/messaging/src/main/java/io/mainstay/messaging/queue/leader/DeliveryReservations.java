@@ -7,8 +7,8 @@ import io.mainstay.messaging.queue.state.QueueState;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Reserves message numbers in the log before they are delivered, so that a later leader knows
-/// which messages to mark as redelivered. Apply thread only.
+/// Logs how far a queue's deliveries may go (a *reservation*) before the messages are delivered, so
+/// that a later leader knows which messages to mark as redelivered. Apply thread only.
 final class DeliveryReservations {
 
     /// A reservation covers this many messages, and is renewed when half of it is used.

@@ -3,8 +3,8 @@ package io.mainstay.messaging.queue.leader;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
-/// The timers of a [QueueDispatcher]. Each runs in the first iteration after its time. Apply thread
-/// only, except for [#isDue].
+/// The timers of a [QueueDispatcher]. Each runs in the first iteration of the dispatcher's delivery
+/// loop after its time. Apply thread only, except for [#isDue].
 final class DispatcherTimers {
 
     private static final long NEVER = Long.MAX_VALUE;

@@ -18,9 +18,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// Commits a transaction's step in one raft group when it is too large for one log entry. Its
-/// commands are proposed in batches and held by the state machine, and a final command applies them
-/// all. Without that command they expire, and no consumer has seen them. Apply thread only.
+/// Commits the part of a transaction that concerns one raft group (a *step*) when it is too large
+/// for one log entry. Its commands are proposed in batches and held by the state machine, and a
+/// final command applies them all. Without that command they expire, and no consumer has seen them.
+/// Apply thread only.
 final class MultiEntryCommit {
 
     /// Limits the proposals in flight, so that a large transaction uses little memory and does not

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Settlements that are not in the log yet, as ranges. Consecutive sequences are merged as they are
-/// added.
+/// A queue's settlements (acked, rejected or expired messages) that are not in the raft log yet, as
+/// ranges of message sequence numbers. Consecutive numbers are merged as they are added.
 final class PendingSettlements {
 
     private long[] ranges = new long[16];

@@ -7,7 +7,8 @@ import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.LongHashSet;
 
-/// The dispatcher's state of one consumer. Apply thread only.
+/// The in-memory delivery state of one consumer, kept by the [QueueDispatcher] that delivers its
+/// messages. Apply thread only.
 final class QueueConsumerState extends DeliveryOwner {
 
     final ConsumerHandle handle;

@@ -25,7 +25,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// Delivers the messages of one data group to consumers while this node is the group's leader.
+/// Delivers the messages of one raft group's queues to consumers while this node is the group's
+/// leader.
 ///
 /// All work runs on the group's apply thread, in iterations that follow applied entries or a call
 /// to [#submit]. An iteration runs the submitted tasks, delivers ready messages, flushes each

@@ -8,8 +8,9 @@ import io.mainstay.messaging.queue.state.QueueMachine;
 
 import java.util.List;
 
-/// Proposes the commands that a data group's leader needs without a client request. They open and
-/// delete queues in the state machine, and advance its time. Apply thread only.
+/// Proposes the commands that the leader of a raft group with queues needs without a client
+/// request. They open and delete queues in the state machine, and advance its time. Apply thread
+/// only.
 final class QueueHousekeeper {
 
     /// A no-op: settles no messages of a nonexistent queue.

@@ -9,8 +9,9 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
-/// Collects one session's events during a dispatcher iteration, and passes them to its event loop
-/// as one task. Apply thread only.
+/// Collects the deliveries and other events for one client connection's session during an iteration
+/// of the [QueueDispatcher], and passes them to the connection's event loop as one task. Apply
+/// thread only.
 public final class SessionOutbox {
 
     private final Executor executor;

@@ -4,9 +4,9 @@ import io.mainstay.kernel.blocks.BlockStore;
 
 import org.jspecify.annotations.Nullable;
 
-/// Up to one block of consecutive entries of a priority level. Readable from any thread, but only
-/// one at a time: the entries that exist at its creation never change. Caches the block once it is
-/// read from disk.
+/// Up to one block of consecutive index entries, one per message, for a queue's messages of one
+/// priority. Readable from any thread, but only one at a time: the entries that exist at its
+/// creation never change. Caches the block once it is read from disk.
 public final class EntryBlock {
 
     private final BlockStore store;

@@ -12,8 +12,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
 
-/// The entries of one priority level by number, from the oldest retained to the newest. They are
-/// stored in blocks of up to [#BLOCK_ENTRIES] entries with four longs each.
+/// The index of a queue's messages of one priority: one entry per message, by number, from the
+/// oldest retained to the newest. The entries are stored in blocks of up to [#BLOCK_ENTRIES]
+/// entries with four longs each.
 ///
 /// ```
 /// address | bytes (high half), bodyBytes (low half) | timeMs | expiresMs

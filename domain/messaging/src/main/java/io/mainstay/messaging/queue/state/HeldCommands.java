@@ -18,8 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/// The commands of multi-entry transactions that wait for their commit. They have no visible effect
-/// until then.
+/// The commands of transactions that are too large for one log entry. They wait here for their
+/// commit, and have no visible effect until then.
 final class HeldCommands {
 
     /// A transaction that is idle for this long is abandoned: its process has died.

@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.Supplier;
 
-/// Wraps the block store for one queue, and adds the queue's name to read errors.
+/// Wraps the [BlockStore], which keeps blocks of a queue's message index outside the heap, for one
+/// queue. Adds the queue's name to read errors.
 final class QueueBlockStore implements BlockStore {
 
     private final BlockStore store;

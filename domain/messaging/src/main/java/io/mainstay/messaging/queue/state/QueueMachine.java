@@ -33,7 +33,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 
-/// The state machine for the queues of one data group. A message's bytes stay in the group's
+/// The state machine for the queues of one raft group. A message's bytes stay in the group's
 /// payload store, and a queue keeps an entry that points to them.
 ///
 /// Only the leader knows the consumers, the unacked messages and the expired ones; see

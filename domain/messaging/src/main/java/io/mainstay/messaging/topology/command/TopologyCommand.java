@@ -2,7 +2,8 @@ package io.mainstay.messaging.topology.command;
 
 import io.mainstay.messaging.api.TopologyChange;
 
-/// A topology command in the log of `meta`.
+/// A command that changes the topology (virtual hosts, exchanges, queues, bindings, permissions and
+/// policies). Stored in the log of `meta`, the cluster's metadata raft group.
 public sealed interface TopologyCommand {
 
     /// The raft id assumed for commands without a node id. They were written when there was only

@@ -34,7 +34,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/// Implements [Topology] on the state machine in `meta`.
+/// Implements [Topology] (virtual hosts, exchanges, queues and bindings) on the state machine in
+/// `meta`, the cluster's metadata raft group.
 public final class TopologyService implements Topology {
 
     /// The maximum number of failed exclusive-queue cleanups that are retried each time a
