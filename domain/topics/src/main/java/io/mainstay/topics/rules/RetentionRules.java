@@ -8,9 +8,10 @@ import io.mainstay.topics.view.PartitionView;
 
 /// Decides which records of a partition have expired.
 ///
-/// A batch's age is measured from its max timestamp, or from its partition's [ArrivalMark] if that
-/// is earlier. So a future timestamp delays deletion by a bounded time, and a mark never expires a
-/// record earlier than `retention.ms` after its arrival. The methods may read the index from disk.
+/// A batch's age is measured from its max timestamp, or from its partition's [ArrivalMark] (a time
+/// by which the batch is known to have been stored) if that is earlier. So a future timestamp
+/// delays deletion by a bounded time, and a mark never expires a record earlier than `retention.ms`
+/// after its arrival. The methods may read the index from disk.
 public final class RetentionRules {
 
     /// Timestamps less than this far in the future are treated as clock skew and get no mark.

@@ -13,7 +13,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Implements [AclStore] on the `meta` raft group.
+/// Implements [AclStore] on `meta`, the raft group for cluster metadata: reads and changes Kafka
+/// ACLs.
 final class AclService implements AclStore {
 
     private static final long MAX_PENDING_BYTES = 4L << 20;

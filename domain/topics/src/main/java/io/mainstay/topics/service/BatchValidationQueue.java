@@ -23,7 +23,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/// Validates batches without running a codec on the caller's thread, which is an event loop.
+/// Validates batches without running a compression codec on the caller's thread, which is an event
+/// loop.
 ///
 /// An uncompressed batch is validated immediately. One that needs a codec is copied and queued for
 /// a worker. Results for a partition keep the order of submission, so an uncompressed batch is also

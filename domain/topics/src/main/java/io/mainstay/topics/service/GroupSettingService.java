@@ -14,7 +14,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/// Implements [GroupSettingStore] on the `meta` raft group.
+/// Implements [GroupSettingStore] on `meta`, the raft group for cluster metadata: reads and changes
+/// the settings of consumer groups and share groups.
 final class GroupSettingService implements GroupSettingStore {
 
     private static final long MAX_PENDING_BYTES = 4L << 20;

@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// Implements [PartitionProducers] for the partitions that this node leads.
+/// Implements [PartitionProducers] for the partitions that this node leads: lists their producers,
+/// and aborts a transaction that hangs because a record arrived after it had ended.
 record HangingTransactions(
         TopicStoreService topicStore, TransactionStateStore transactions, Clock clock)
         implements PartitionProducers {

@@ -15,8 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/// One batch that is stored as a large command. It is read chunk by chunk as the socket accepts
-/// data, so a response holds no memory however slow its consumer is.
+/// One batch that is stored as a large command, which is a command split over several raft log
+/// entries. It is read chunk by chunk as the socket accepts data, so a response holds no memory
+/// however slow its consumer is.
 ///
 /// A reader thread first verifies the whole batch against its checksum, which also loads it into
 /// the page cache, and records a checksum for each chunk. A chunk that no longer matches when it is

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Encodes a leader's report of its raft groups.
+/// Encodes a leader's report of its raft groups: the high watermark of each, and how far each
+/// replica lags.
 ///
 /// ```
 /// report:  count, { group id, leader, epoch, high watermark, count, replica… }…

@@ -11,7 +11,8 @@ import io.mainstay.topics.state.QuotasMachine;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Implements [QuotaStore] on the `meta` raft group.
+/// Implements [QuotaStore] on `meta`, the raft group for cluster metadata: reads and changes client
+/// quotas.
 final class QuotaService implements QuotaStore {
 
     private static final long MAX_PENDING_BYTES = 4L << 20;

@@ -19,7 +19,8 @@ import java.util.function.Supplier;
 /// Removes the records that exceed a topic's `retention.ms` or `retention.bytes`, batch by batch.
 ///
 /// The leader decides where to truncate, by the raft group's time, and replicates the decision. It
-/// also sets the [arrival marks][ArrivalMark] of partitions with future timestamps.
+/// also sets the [arrival marks][ArrivalMark] of partitions with future timestamps. A mark is a
+/// time by which the records were stored, and their age is measured from it.
 final class RetentionEnforcer {
 
     private static final Logger LOG = LoggerFactory.getLogger(RetentionEnforcer.class);

@@ -14,9 +14,9 @@ import io.mainstay.topics.view.ProducerTransactionView;
 
 import org.jspecify.annotations.Nullable;
 
-/// The transitions for commands of format level 2, which old raft logs contain and which a cluster
-/// writes until its upgrade is finalized. They must never change: nodes of 0.2.0 apply the same
-/// entries.
+/// The state transitions of producer transactions for commands of format level 2 (an older version
+/// of the command encoding), which old raft logs contain and which a cluster writes until its
+/// upgrade is finalized. They must never change: nodes of 0.2.0 apply the same entries.
 final class LegacyTransactionTransitions {
 
     private LegacyTransactionTransitions() {}

@@ -12,7 +12,8 @@ import io.mainstay.topics.command.PartitionCommand.TransactionEnd;
 import org.jspecify.annotations.Nullable;
 
 /// Stops a batch or transaction marker that was overtaken, as happens around a failover, from
-/// taking effect out of order. Applies only to a [CheckedAppend].
+/// taking effect out of order. Applies only to a [CheckedAppend], the append command that carries
+/// the number of its transaction.
 ///
 /// Duplicate batches, sequence gaps and fenced epochs are detected afterwards, by [ProducerState].
 final class OvertakenAppendGuard {

@@ -34,8 +34,9 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
-/// The state machine for the partitions of one raft group. Record batches stay in the journal, in
-/// the group's payload store. Each partition has an index from offsets to payload addresses.
+/// The state machine for the partitions of one raft group. Record batches stay in the journal (the
+/// raft log on disk) and are read back through the group's payload store. Each partition has an
+/// index from offsets to payload addresses, which are byte positions within the group's entries.
 public final class PartitionsMachine implements StateMachine<PartitionCommand, AppendOutcome> {
 
     /// The bytes of a raft group's latest entries that stay cached for caught-up consumers.

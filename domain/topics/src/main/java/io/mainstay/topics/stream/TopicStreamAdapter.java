@@ -23,8 +23,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// Implements [TopicRecordAccess] on top of [TopicStore]. Streams cannot use a topic that has ACLs,
-/// because the identity of their clients is not known here.
+/// Implements [TopicRecordAccess] on top of [TopicStore], for AMQP streams whose messages are
+/// stored in a topic. Streams cannot use a topic that has ACLs, because the identity of their
+/// clients is not known here.
 public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseable {
 
     private static final String RESTRICTED_MESSAGE =

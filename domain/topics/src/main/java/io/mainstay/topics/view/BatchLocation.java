@@ -1,6 +1,7 @@
 package io.mainstay.topics.view;
 
-/// The offsets and storage address of a record batch.
+/// The offsets and storage address of a record batch. An address is a byte position within the raft
+/// group's log entries, and is the same on every replica.
 ///
 /// @param baseOffset the offset of its first record
 /// @param lastOffset the offset of its last record

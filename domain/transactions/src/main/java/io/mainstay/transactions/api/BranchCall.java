@@ -2,7 +2,7 @@ package io.mainstay.transactions.api;
 
 import java.util.SortedMap;
 
-/// A call to a branch, requested by the state machine.
+/// A call to a branch (one service's part of a global transaction), requested by the state machine.
 ///
 /// @param number the transaction's number in its raft group
 /// @param branch the branch id; `00` for [BranchOperation#CHECK]

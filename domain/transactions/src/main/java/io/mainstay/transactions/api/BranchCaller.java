@@ -3,8 +3,8 @@ package io.mainstay.transactions.api;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Calls the branches of one address scheme. Implemented by the head for that protocol.
-/// Thread-safe.
+/// Calls the branches (the services' parts of global transactions) whose addresses have one URL
+/// scheme. Implemented by the head (protocol module) for that scheme. Thread-safe.
 public interface BranchCaller {
 
     /// Returns an error message if this node cannot call the address, otherwise empty. Checks only

@@ -1,7 +1,7 @@
 package io.mainstay.transactions.api;
 
-/// One direction of a branch, forward or backward: the address to call and the state of that call.
-/// Immutable.
+/// One direction of a branch (one service's part of a global transaction), forward to complete it
+/// or backward to undo it: the address to call and the state of that call. Immutable.
 ///
 /// @param target an address that a [BranchCaller] supports; empty if there is nothing to call
 /// @param attempts the number of calls so far, which also identifies the latest call

@@ -1,6 +1,6 @@
 package io.mainstay.transactions.api;
 
-/// The operation that a call requests from a branch.
+/// The operation that a call requests from a branch (one service's part of a global transaction).
 public enum BranchOperation {
     ACTION,
     COMPENSATE,

@@ -1,6 +1,6 @@
 package io.mainstay.transactions.api;
 
-/// The result of a call to a branch.
+/// The result of a call to a branch (one service's part of a global transaction).
 ///
 /// @param problem an error message of at most [TransactionLimits#MAX_PROBLEM_LENGTH] characters;
 ///     empty if there is none

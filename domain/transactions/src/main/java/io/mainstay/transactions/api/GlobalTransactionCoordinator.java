@@ -9,10 +9,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Coordinates global transactions: clients begin them, the raft log records the decision, and
-/// calls to the branches execute it.
+/// calls to the branches (each service's part) execute it.
 ///
-/// Requests are idempotent, because a gid identifies one transaction. `done` is called once, on any
-/// thread, when the change is durable. Thread-safe and non-blocking.
+/// Requests are idempotent, because a gid (global transaction id) identifies one transaction.
+/// `done` is called once, on any thread, when the change is durable. Thread-safe and non-blocking.
 public interface GlobalTransactionCoordinator {
 
     /// Returns a unique global transaction id (gid).

@@ -5,9 +5,9 @@ import java.util.function.Consumer;
 
 /// Manages scheduled jobs.
 ///
-/// Each run becomes a transaction with one branch, whose gid is derived from the job and the due
-/// time. So node failures never start a run twice, and the call is retried until the service
-/// responds.
+/// Each run becomes a global transaction with one branch, the call to the service. The
+/// transaction's id (gid) is derived from the job and the due time. So node failures never start a
+/// run twice, and the call is retried until the service responds.
 ///
 /// `done` is called once, on any thread. Thread-safe and non-blocking.
 public interface JobScheduler {

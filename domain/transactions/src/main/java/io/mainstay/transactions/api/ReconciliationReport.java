@@ -2,8 +2,9 @@ package io.mainstay.transactions.api;
 
 import java.util.List;
 
-/// A service's report of the calls that it executed in a time window, taken from its barrier table.
-/// Times are durations, so clocks need not be synchronized.
+/// A service's report of the calls that it executed in a time window, taken from its barrier table:
+/// the table in its own database that records each branch call to make it idempotent. Times are
+/// durations, so clocks need not be synchronized.
 ///
 /// @param service the prefix of its branch addresses, such as `lb://stock`
 /// @param windowMs the length of the window

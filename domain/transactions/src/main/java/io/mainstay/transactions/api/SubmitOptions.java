@@ -1,10 +1,11 @@
 package io.mainstay.transactions.api;
 
-/// The options that a submit sets explicitly, where [TransactionPolicy] cannot distinguish them
-/// from a default.
+/// The options that a submit (the request to execute a global transaction) sets explicitly, where
+/// [TransactionPolicy] cannot distinguish them from a default.
 ///
 /// dtm's clients send their options again with the submit, and an application may have changed them
-/// since the prepare. Headers and a delay count as set when they are not empty.
+/// since the prepare, the earlier request that created the transaction. Headers and a delay count
+/// as set when they are not empty.
 public record SubmitOptions(boolean hasRequestTimeout, boolean hasRetryInterval) {
 
     public static final SubmitOptions NONE = new SubmitOptions(false, false);

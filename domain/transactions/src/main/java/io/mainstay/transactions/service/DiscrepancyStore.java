@@ -9,8 +9,9 @@ import io.mainstay.transactions.finding.state.DiscrepancyMachine;
 
 import java.util.List;
 
-/// Stores the discrepancies found in services' reports. A discrepancy stays until a later report of
-/// the service no longer shows it. Thread-safe.
+/// Stores the discrepancies found in services' reports: mismatches between the transaction log and
+/// the calls that a service executed. A discrepancy stays until a later report of the service no
+/// longer shows it. Thread-safe.
 final class DiscrepancyStore {
 
     private final DiscrepancyMachine machine = new DiscrepancyMachine();

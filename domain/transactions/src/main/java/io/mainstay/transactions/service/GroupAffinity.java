@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// Picks generated gids that map to one preferred raft group, because writes that are batched into
-/// one log cost less than writes to many.
+/// Picks generated gids (global transaction ids) that map to one preferred raft group, because
+/// writes that are batched into one log cost less than writes to many.
 ///
 /// The preference rotates among the groups that this node leads, to balance their load.
 /// Thread-safe, except for [#rotate].

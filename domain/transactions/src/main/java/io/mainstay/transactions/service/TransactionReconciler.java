@@ -19,7 +19,8 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
 
-/// Compares a service's reconciliation report with the transaction log.
+/// Compares a service's reconciliation report, which lists the calls that it executed in a time
+/// window, with the transaction log.
 final class TransactionReconciler {
 
     /// The limit per report.

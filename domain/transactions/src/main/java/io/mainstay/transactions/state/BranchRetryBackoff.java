@@ -4,8 +4,9 @@ import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.TransactionPolicy;
 
-/// Schedules the retry of a call without a result. The backoff starts at the value in the
-/// [TransactionPolicy] and doubles each time, until the call is parked.
+/// Schedules the retry of a branch call without a result. The backoff starts at the value in the
+/// [TransactionPolicy] and doubles each time, until the call is parked: automatic retries stop, and
+/// only an operator can retry it.
 ///
 /// A jitter of up to 10 % keeps a recovering service from receiving all retries at once. The jitter
 /// comes from a hash, so all replicas compute the same value.

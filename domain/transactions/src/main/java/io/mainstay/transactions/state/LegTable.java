@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 
 /// The legs of a global transaction, indexed by the leg number that a
-/// [io.mainstay.transactions.api.BranchCall] and its result carry.
+/// [io.mainstay.transactions.api.BranchCall] and its result carry. A leg is one call: to complete a
+/// branch (forward), to undo it (backward), or the transaction's check call.
 ///
 /// ```
 /// 0: check call | 1: first branch forward | 2: first branch backward | 3: second branch forward …

@@ -5,7 +5,8 @@ import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest
 import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionStatus;
 
-/// Applies an operator's request to a transaction, or rejects it.
+/// Applies an operator's request to a global transaction (retry, compensate, skip a branch or
+/// stop), or rejects it.
 final class OperatorRules {
 
     private OperatorRules() {}

@@ -19,8 +19,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A consumer on a channel. Writes deliveries as frames and batches settlements into sequence
-/// ranges. Confined to the event loop.
+/// A consumer on a channel. Writes deliveries as frames and batches settlements (acks, nacks and
+/// rejects) into ranges of the queue's message sequence numbers. Confined to the event loop.
 final class ChannelConsumer implements DeliveryListener {
 
     /// Sentinel that is never a valid sequence number.

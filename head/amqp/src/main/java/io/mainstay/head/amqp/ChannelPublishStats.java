@@ -3,8 +3,8 @@ package io.mainstay.head.amqp;
 import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.api.TrafficCounters.Counter;
 
-/// Accumulates a channel's publish stats during one iteration and flushes them to [TrafficCounters]
-/// at its end. Confined to the event loop.
+/// Accumulates a channel's publish stats during one event loop iteration and flushes them to
+/// [TrafficCounters] at its end. Confined to the event loop.
 final class ChannelPublishStats {
 
     private final TrafficCounters traffic;

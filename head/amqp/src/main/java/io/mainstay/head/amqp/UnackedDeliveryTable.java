@@ -10,8 +10,9 @@ import java.util.Arrays;
 /// Stores a channel's unacked deliveries by delivery tag. Confined to the event loop.
 ///
 /// Entries are sorted by tag. Settled entries are compacted away when the arrays are full, so one
-/// long-lived entry does not pin the space of later, settled ones. A source is a [ChannelConsumer],
-/// or the [io.mainstay.messaging.api.QueueView] of a `basic.get`.
+/// long-lived entry does not pin the space of later, settled ones. Each entry records the source of
+/// its delivery: a [ChannelConsumer], or the [io.mainstay.messaging.api.QueueView] of a
+/// `basic.get`.
 final class UnackedDeliveryTable {
 
     /// Receives removed entries in tag order.

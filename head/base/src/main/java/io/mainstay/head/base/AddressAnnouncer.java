@@ -1,7 +1,8 @@
 package io.mainstay.head.base;
 
-/// Keeps an address of this node registered where clients discover it. The head of a discovery
-/// protocol provides the implementation, so that other heads need not depend on its domain.
+/// Keeps an address of this node registered where clients discover it: in the service registry or
+/// as an ephemeral znode. The head (protocol module) of a discovery protocol provides the
+/// implementation, so that other heads need not depend on its domain.
 public interface AddressAnnouncer extends AutoCloseable {
 
     /// Creates or renews the entry. Call about once a second, from one thread. Never blocks.

@@ -1,6 +1,6 @@
 package io.mainstay.head.base;
 
-/// An address on which a head is listening.
+/// An address on which a head (the server for one wire protocol) is listening.
 ///
 /// @param id the id of its [HeadPort], which is its name in the ready file
 /// @param scheme the URL scheme, such as `http` or `amqps`

@@ -6,7 +6,8 @@ import io.mainstay.common.setting.SettingValues;
 
 import java.util.List;
 
-/// A port that a head may listen on. Its keys are `<id>.port` and `<id>.enabled`.
+/// A port that a head (the server for one wire protocol) may listen on. Its configuration keys are
+/// `<id>.port` and `<id>.enabled`.
 ///
 /// @param id the port's name in keys, the ready file and messages: lower-case words joined by `-`
 /// @param defaultPort the protocol's well-known port

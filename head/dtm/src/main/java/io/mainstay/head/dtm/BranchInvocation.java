@@ -4,8 +4,9 @@ import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.TransactionMode;
 import io.vertx.core.buffer.Buffer;
 
-/// The operation and payload of a branch call, as dtm sends them. For a workflow they are its name
-/// and its initial data, both stored when it was prepared.
+/// The operation and payload of a branch call, as dtm (the distributed transaction manager) sends
+/// them. For a workflow, a transaction whose steps the application executes itself, they are its
+/// name and its initial data, both stored when it was prepared.
 ///
 /// @param op `action`, `compensate` and so on, or the name of a workflow
 record BranchInvocation(String op, Buffer payload) {

@@ -29,7 +29,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /// This node's reply queue in one virtual host. Senders of transactional messages publish their
-/// responses to check calls here.
+/// responses to check calls here. A check call asks the sender whether its local transaction was
+/// committed.
 ///
 /// The queue exists for as long as this node consumes from it. Confined to its event loop.
 final class CheckReplyQueue implements DeliveryListener {

@@ -18,8 +18,9 @@ import java.util.Base64;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Stores the half messages of AMQP clients as transactions with one branch. The payload is
-/// `properties.body`, both parts in base64. The half message's id is the gid.
+/// Stores the half messages of AMQP clients (messages held until their sender commits) as global
+/// transactions with one branch, which publishes the message. The payload is `properties.body`,
+/// both parts in base64. The half message's id is the transaction's id (gid).
 record HalfMessageTransactions(GlobalTransactionCoordinator transactions)
         implements HalfMessageStore {
 

@@ -32,10 +32,12 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/// Calls a branch by publishing a message. The call succeeds once the queues have confirmed it.
+/// Calls a branch (one service's part of a global transaction) by publishing a message. The call
+/// succeeds once the queues have confirmed it.
 ///
-/// A check call is also published to the sender's queue. The sender replies as in AMQP RPC: to the
-/// `reply_to` queue, with the same `correlation_id`, and with `commit` or `rollback` as the body.
+/// A check call, which asks a message's sender whether its local transaction was committed, is also
+/// published to the sender's queue. The sender replies as in AMQP RPC: to the `reply_to` queue,
+/// with the same `correlation_id`, and with `commit` or `rollback` as the body.
 ///
 /// A message may be delivered twice, with the same message id.
 final class QueueBranchCaller implements BranchCaller, AutoCloseable {

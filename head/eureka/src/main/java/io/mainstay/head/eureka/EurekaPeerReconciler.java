@@ -24,7 +24,8 @@ import java.util.Set;
 ///
 /// A full fetch can be 30 s stale, because a Spring Eureka server caches it, so it never removes a
 /// local instance. An instance that has left the peer gets no more heartbeats, and its lease
-/// expires. Overrides do not expire, so each one that differs is fetched again individually.
+/// expires. Overrides (statuses set by an operator) do not expire, so each one that differs is
+/// fetched again individually.
 final class EurekaPeerReconciler {
     private static final Logger LOG = LoggerFactory.getLogger(EurekaPeerReconciler.class);
 

@@ -23,8 +23,8 @@ import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
-/// Handles one request from its head to the end of its response. Selects the route, runs the
-/// request and response filters, and responds locally when no service does.
+/// Handles one request from its request line and headers to the end of its response. Selects the
+/// route, runs the request and response filters, and responds locally when no service does.
 ///
 /// Confined to the client's event loop, which also runs the upstream connections.
 final class ProxyExchange implements RequestFilterChain.Listener {

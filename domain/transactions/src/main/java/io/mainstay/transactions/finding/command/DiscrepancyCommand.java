@@ -9,7 +9,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Replaces a service's stored discrepancies with those from its latest report.
+/// Replaces a service's stored discrepancies with those from its latest report. A discrepancy is a
+/// mismatch between the transaction log and the calls that the service reports having executed.
 ///
 /// ```
 /// service | number of discrepancies | each: gid, branch, description

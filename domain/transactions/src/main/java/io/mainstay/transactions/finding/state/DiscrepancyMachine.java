@@ -8,7 +8,8 @@ import io.mainstay.transactions.state.TableMachine;
 
 import java.nio.ByteBuffer;
 
-/// Stores the discrepancies from each service's latest report. Hosted in the first data raft group.
+/// Stores the discrepancies from each service's latest report: mismatches between the transaction
+/// log and the calls that the service executed. Hosted in the first data raft group.
 public final class DiscrepancyMachine
         extends TableMachine<DiscrepancyCommand, DiscrepancyCommand, Boolean> {
 
