@@ -4,7 +4,9 @@ import io.mainstay.common.Check;
 
 import org.jspecify.annotations.Nullable;
 
-/// Stores the full blocks of a state machine's indexes outside the heap.
+/// Stores the full blocks of a state machine's indexes outside the heap. A block is an array of
+/// longs, such as a part of a queue's message index. A handle is the number by which a stored block
+/// is read back.
 ///
 /// Blocks are immutable, so they can be stored anywhere. A handle is valid on one replica only.
 /// Confined to the apply thread, except for [#get].

@@ -21,13 +21,14 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Stores the blocks of one state machine in mirrored files, `<directory>/<number>.blocks` (see
-/// [MirroredBlockFile]). Each file has [#BLOCKS] slots, which are written once and in order.
+/// Stores the index blocks (immutable arrays of longs) of one state machine in mirrored files,
+/// `<directory>/<number>.blocks` (see [MirroredBlockFile]). Each file has [#BLOCKS] slots, which
+/// are written once and in order.
 ///
-/// A handle is file number × slots + slot + 1. A file is deleted once none of its blocks is in use
-/// and a snapshot that does not refer to it is durable. Each restart begins a new file with a
-/// number that no replica has used, so other replicas can store transferred files next to their
-/// own.
+/// A block's id, its handle, is file number × slots + slot + 1. A file is deleted once none of its
+/// blocks is in use and a snapshot that does not refer to it is durable. Each restart begins a new
+/// file with a number that no replica has used, so other replicas can store transferred files next
+/// to their own.
 ///
 /// Confined to the apply thread, except for [#get].
 public final class FileBlockStore implements BlockStore {

@@ -11,8 +11,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/// A block file and its identical mirror. A slot that is corrupt in one file is read from the other
-/// and rewritten.
+/// A file of [FileBlockStore] and its identical mirror. Each fixed-size slot holds one block (an
+/// array of longs) of a state machine's index. A slot that is corrupt in one file is read from the
+/// other and rewritten.
 ///
 /// ```
 /// slot: magic (4) | crc32c of file number, slot and longs (4) | count of longs (8) | longs, big-endian

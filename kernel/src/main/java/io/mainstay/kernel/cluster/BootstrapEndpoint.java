@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/// Serves requests from nodes that have no cluster certificate: seed discovery, removal probes and
-/// joins. Thread-safe.
+/// Serves requests from nodes that have no cluster certificate: seed discovery (which cluster is
+/// this node in?), removal probes (was the sender removed from it?) and joins. Thread-safe.
 final class BootstrapEndpoint {
 
     private final MembersMachine machine;

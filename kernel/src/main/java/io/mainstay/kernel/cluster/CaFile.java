@@ -9,7 +9,8 @@ import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 
 /// The last known cluster CA, cached in the data directory. A node whose certificate expired while
-/// it was down cannot read the CA from `meta` until it has a new certificate.
+/// it was down cannot read the CA from the metadata raft group `meta` until it has a new
+/// certificate.
 final class CaFile {
 
     private static final String FILE = "authority";

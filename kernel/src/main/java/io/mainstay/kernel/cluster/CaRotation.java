@@ -27,8 +27,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/// Rotates the cluster CA while the nodes stay connected. Each step is recorded in `meta`, so
-/// running the rotation again resumes an interrupted one.
+/// Rotates the cluster CA while the nodes stay connected. Each step is recorded in the metadata
+/// raft group `meta`, so running the rotation again resumes an interrupted one.
 ///
 /// ```
 /// old CA issues, new CA is also trusted    until every node trusts the new CA

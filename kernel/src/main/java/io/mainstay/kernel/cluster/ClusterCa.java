@@ -19,8 +19,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
 
-/// The CA that issues the certificates of a cluster's nodes. It is stored in `meta`, so each node
-/// has it and renews its own certificate.
+/// The CA that issues the certificates of a cluster's nodes. It is stored in the metadata raft
+/// group `meta`, so each node has it and renews its own certificate.
 public record ClusterCa(X509Certificate certificate, PrivateKey key) {
 
     /// The validity period of a node certificate.

@@ -35,8 +35,8 @@ import java.util.function.UnaryOperator;
 
 /// Manages this node's membership in its cluster and its connections to the other nodes.
 ///
-/// A standalone node has a link with no peers and no listener. [#invite] opens the peer port at run
-/// time.
+/// A standalone node has a link (the TCP transport between nodes, [TcpPeerLink]) with no peers and
+/// no listener. [#invite] opens the peer port at run time.
 ///
 /// ```
 /// open → join (if configured) → the raft groups are opened with the link → connect → onStarted

@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The members of the cluster and the open invitations. Immutable.
+/// The members of the cluster and the open invitations, each of which lets one node join with a
+/// token. Immutable.
 ///
 /// @param byNode the members by raft id
 /// @param invitations the invitations by token hash

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 
-/// A membership command in the log of `meta`. The number and encoding of a kind never change.
+/// A cluster membership command in the log of the metadata raft group `meta`. The number and
+/// encoding of a command type never change.
 public sealed interface MemberCommand {
 
     /// The [FormatLevel] of most kinds, see [#level].

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.zip.CRC32C;
 
-/// The state machine in `meta` that holds the [ClusterMembers].
+/// The state machine in the metadata raft group `meta` that holds the [ClusterMembers].
 public final class MembersMachine implements StateMachine<MemberCommand, MemberOutcome> {
 
     /// The max number of open invitations. Tokens expire, so no deployment needs more.

@@ -9,8 +9,8 @@ import io.mainstay.kernel.group.RaftGroup;
 
 import java.util.concurrent.CompletableFuture;
 
-/// Writes the initial [Placement] to `meta`. Until that entry exists, each node assumes a placement
-/// locally.
+/// Writes the initial [Placement], which maps services and queues to raft groups, to the metadata
+/// raft group `meta`. Until that entry exists, each node assumes a placement locally.
 public final class MetaBootstrap {
 
     private MetaBootstrap() {}

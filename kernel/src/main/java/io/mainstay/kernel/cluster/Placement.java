@@ -7,7 +7,8 @@ import io.mainstay.kernel.group.GroupKind;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// The mapping from names to raft groups, and the cluster's format level, as stored in `meta`.
+/// The mapping from service and queue names to raft groups, and the cluster's format level (the
+/// version of the formats that nodes write), as stored in the metadata raft group `meta`.
 /// Immutable.
 ///
 /// @param level the [FormatLevel] that all members can read; no node writes a higher one

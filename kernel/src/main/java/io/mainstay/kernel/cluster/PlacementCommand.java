@@ -5,7 +5,9 @@ import io.mainstay.kernel.group.FormatLevel;
 
 import java.nio.ByteBuffer;
 
-/// A placement command in the log of `meta`. The number and encoding of a kind never change.
+/// A command that sets the initial [Placement] (the mapping from services and queues to raft
+/// groups) or raises the cluster's format version. It is stored in the log of the metadata raft
+/// group `meta`. The number and encoding of a command type never change.
 public sealed interface PlacementCommand {
 
     /// The [FormatLevel] of all kinds.

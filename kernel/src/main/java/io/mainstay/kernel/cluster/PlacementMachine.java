@@ -9,8 +9,9 @@ import io.mainstay.kernel.group.StateMachine;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/// The state machine in `meta` that holds the [Placement]. Other machines of `meta` call [#applied]
-/// while they apply a command, to get the placement at the same log offset.
+/// The state machine in the metadata raft group `meta` that holds the [Placement], which maps
+/// services and queues to raft groups. Other machines of `meta` call [#applied] while they apply a
+/// command, to get the placement at the same log offset.
 public final class PlacementMachine implements StateMachine<PlacementCommand, Placement> {
 
     private static final int SNAPSHOT_VERSION = 1;

@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
-/// Maps names to slots by hash, and slots to raft groups by a table. The number of slots never
-/// changes. Immutable.
+/// Maps service or queue names to slots (hash buckets) by hash, and slots to raft groups by a
+/// table. The number of slots never changes. Immutable.
 public final class SlotMap {
 
     public static final int SLOTS = 256;

@@ -11,8 +11,8 @@ import io.mainstay.head.gateway.http1.RequestHead;
 import org.jspecify.annotations.Nullable;
 
 /// Prepares a request for its service: sets the target and the forwarding headers, computes the
-/// timeout, and sends the mirror request. A request can be prepared several times, once for each
-/// route that it passes through.
+/// timeout, and sends a duplicate to the route's mirror service, if it has one. A request can be
+/// prepared several times, once for each route that it passes through.
 final class UpstreamRequest {
 
     private final DownstreamClient client;

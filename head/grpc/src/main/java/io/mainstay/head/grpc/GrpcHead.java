@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 
 import javax.net.ssl.SSLException;
 
-/// Serves the streaming registry protocol on one port. Stop it before the registry.
+/// Serves the service registry's gRPC streaming protocol on one port. Stop it before the registry.
 public final class GrpcHead implements Head {
 
     private static final Logger LOG = LoggerFactory.getLogger(GrpcHead.class);

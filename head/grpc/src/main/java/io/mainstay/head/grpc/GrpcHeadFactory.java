@@ -16,7 +16,7 @@ import io.mainstay.registry.session.RegistrySessionManager;
 import java.io.IOException;
 import java.util.List;
 
-/// Plugs the streaming registry protocol into the node.
+/// Plugs the service registry's gRPC streaming protocol into the node.
 public final class GrpcHeadFactory implements HeadFactory {
 
     private static final HeadPort PORT = new HeadPort("grpc", 8701, "the streaming client");

@@ -4,7 +4,8 @@ import io.mainstay.platform.Clock;
 
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Tracks the streams that have not completed their Hello. Thread-safe.
+/// Tracks the gRPC streams that have not completed their handshake (the Hello frame), and closes
+/// those that time out. Thread-safe.
 final class HelloTimeoutTracker {
 
     private final Clock clock;

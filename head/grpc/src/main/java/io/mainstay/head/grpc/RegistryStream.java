@@ -39,12 +39,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// The gRPC stream of one client process. It is the connection of a session, and a subscriber of
-/// any number of services.
+/// The gRPC stream of one client process to the service registry. It is the connection of a
+/// registry session, and a subscriber of any number of services.
 ///
 /// Frames are handled one at a time: the next is requested after the previous one is handled, and
 /// none while credentials are being checked. When the call ends, for any reason, the session enters
-/// its grace period.
+/// its grace period, in which the client can reconnect.
 final class RegistryStream extends ServerCall.Listener<ClientFrame>
         implements RegistrySessionConnection {
 

@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 import java.net.SocketAddress;
 import java.util.function.Consumer;
 
-/// Checks the credentials of one stream, at its Hello and again whenever users have changed. It
-/// keeps the credentials, because a password change can be detected only by checking them again.
+/// Checks the credentials of one gRPC stream, at its first frame (Hello) and again whenever users
+/// have changed. It keeps the credentials, because a password change can be detected only by
+/// checking them again.
 final class RegistryStreamAuthorizer {
 
     private final Authenticator authenticator;

@@ -7,7 +7,8 @@ import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.session.RegistrySessionTerms;
 import io.mainstay.registry.v1.Hello;
 
-/// A Hello frame with its fields validated and its defaults filled in.
+/// The first frame of a client's gRPC stream (Hello), with its fields validated and its defaults
+/// filled in.
 record ValidatedHello(
         String clientId, String displayName, String namespace, RegistrySessionTerms terms) {
 

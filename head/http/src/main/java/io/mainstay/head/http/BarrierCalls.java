@@ -6,7 +6,8 @@ import io.vertx.core.http.HttpMethod;
 
 import java.util.List;
 
-/// `/api/v1/coordination/barriers`: barriers for coordination sessions. A barrier is a lock whose
+/// `/api/v1/coordination/barriers`: barriers, at which clients with coordination (ZooKeeper)
+/// sessions wait until a given number of them have entered. A barrier is stored as a lock whose
 /// name starts with `barrier:`.
 final class BarrierCalls {
 

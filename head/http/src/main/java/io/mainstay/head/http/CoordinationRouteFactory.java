@@ -7,7 +7,8 @@ import io.vertx.core.http.HttpMethod;
 import org.jspecify.annotations.Nullable;
 
 /// Creates routes under `/api/v1/coordination/` that resolve the `tree` query parameter, and
-/// respond with 503 if that tree is unavailable.
+/// respond with 503 if that tree is unavailable. The parameter selects one of the cluster's
+/// independent znode trees.
 ///
 /// @param trees `null` if this node does not serve coordination
 record CoordinationRouteFactory(@Nullable CoordinationTrees trees) {

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// `/api/v1/coordination/groups`: group membership for coordination sessions. A group is a lock
-/// whose name starts with `group:`.
+/// `/api/v1/coordination/groups`: lets clients with coordination (ZooKeeper) sessions join and
+/// leave named groups, and list their members. A group is stored as a lock whose name starts with
+/// `group:`.
 final class GroupMembershipCalls {
 
     private static final String GROUP_PREFIX = "group:";

@@ -3,8 +3,9 @@ package io.mainstay.head.http;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.LockRequest;
 
-/// Acquires and releases the locks that implement barriers and group membership. A lock's name is a
-/// prefix followed by the request's path parameter.
+/// Acquires and releases the locks that implement barriers (points at which clients wait for each
+/// other) and group membership in the admin API. A lock's name is a prefix followed by the
+/// request's path parameter.
 final class PrefixedLocks {
 
     static final int BODY_BYTES = 64 << 10;

@@ -19,7 +19,8 @@ import java.util.function.BooleanSupplier;
 
 /// Streams a namespace's registry changes as server-sent events. Each `change` event carries the
 /// instance's new state. A slow client holds only the latest view, never a queue: changes that it
-/// missed within the delta window are merged into one per instance.
+/// missed within the delta window (the last 180 s, for which the registry keeps changes) are merged
+/// into one per instance.
 final class RegistryEventStreams {
 
     static final int MAX_STREAMS = 256;

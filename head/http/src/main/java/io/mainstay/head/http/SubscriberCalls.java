@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// `/api/v1/registry/subscribers`: lists the subscribers of the streaming protocol and their lag.
+/// `/api/v1/registry/subscribers`: lists the clients that subscribe to service registry changes
+/// over gRPC, and their lag.
 final class SubscriberCalls {
 
     private static final int DEFAULT_LIMIT = 100;

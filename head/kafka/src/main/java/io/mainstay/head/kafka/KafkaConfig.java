@@ -2,7 +2,7 @@ package io.mainstay.head.kafka;
 
 import java.util.List;
 
-/// The configuration of the Kafka head.
+/// The configuration of this node's Kafka protocol server.
 ///
 /// @param clusterId the cluster id reported to clients
 /// @param autoCreateTopics whether a metadata request for a missing topic creates it

@@ -25,8 +25,9 @@ import java.util.function.Consumer;
 /// branch, [TransactionBranch#ENGINE_ID]: its commit resumes the saga, and its rollback compensates
 /// it.
 ///
-/// Until an upgraded cluster is finalized, a saga is an ordinary two-phase transaction with that
-/// branch. It is recovered too, but cannot change its direction.
+/// Until an upgraded cluster is finalized (starts to write the new release's format), a saga is an
+/// ordinary two-phase transaction with that branch. It is recovered too, but cannot change its
+/// direction.
 final class SagaRecovery {
 
     /// The engine names its transactions like this.

@@ -5,7 +5,8 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 
-/// Sends the short HTTP responses that all heads use. Call only on the request's event loop.
+/// Sends the short HTTP responses that all HTTP listeners use. Call only on the request's event
+/// loop.
 public final class HttpResponses {
 
     private static final CharSequence TEXT =

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One route of an HTTP API. A head adds the required permissions and the handler. See
-/// [RouteTable].
+/// One route of an HTTP API. Each API's implementation adds the required permissions and the
+/// handler. See [RouteTable].
 public interface HttpRoute {
 
     HttpMethod method();

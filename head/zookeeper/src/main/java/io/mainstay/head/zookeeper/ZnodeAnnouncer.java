@@ -21,8 +21,9 @@ import org.slf4j.LoggerFactory;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Keeps an ephemeral znode for this node. Each [#tick] compares the tree with that goal, so a
-/// failed write or an expired session needs no other handling.
+/// Keeps an ephemeral znode for this node, so that clients can discover its address. Each [#tick]
+/// compares the tree with that goal, so a failed write or an expired session needs no other
+/// handling.
 final class ZnodeAnnouncer implements AddressAnnouncer {
 
     private static final Logger LOG = LoggerFactory.getLogger(ZnodeAnnouncer.class);

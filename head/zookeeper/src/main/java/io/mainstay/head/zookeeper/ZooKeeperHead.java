@@ -4,7 +4,7 @@ import io.mainstay.coordination.api.Coordination;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.platform.Clock;
 
-/// The state that all ZooKeeper connections to one tree share.
+/// The state that all ZooKeeper connections to one znode tree share.
 ///
 /// @param authenticator authenticates clients if the port requires it
 record ZooKeeperHead(

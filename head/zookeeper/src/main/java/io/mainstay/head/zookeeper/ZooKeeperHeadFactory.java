@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Declares the ports and settings of the ZooKeeper head, and starts it.
+/// Declares the ports and settings of the ZooKeeper protocol server, and starts it.
 public final class ZooKeeperHeadFactory implements HeadFactory {
 
     private static final HeadPort PLAIN =
