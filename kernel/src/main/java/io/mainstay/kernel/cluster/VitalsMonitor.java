@@ -23,7 +23,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/// Tracks the [Impairment]s of all nodes by measuring this node and polling the others.
+/// Tracks the [Impairment]s of all nodes by measuring this node and polling the others. An
+/// impairment is a reason not to lead raft groups: low disk, low memory or slowness.
 ///
 /// It also stretches the raft timeouts while this node is overloaded, see [TimeoutScaler].
 ///

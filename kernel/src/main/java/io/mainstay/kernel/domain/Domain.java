@@ -10,7 +10,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/// The lifecycle of one domain on one node.
+/// The lifecycle of one domain on one node. A *domain* is a module with the logic of one feature,
+/// such as the registry or messaging. A *head* is a protocol listener that calls it.
 ///
 /// ```
 /// machines (per group) → raft groups run and are served → start (domains in order) → heads listen → onListening … close (reverse order)

@@ -8,7 +8,7 @@ import io.mainstay.platform.Platform;
 
 import java.util.function.Supplier;
 
-/// The dependencies that a node provides to a domain.
+/// The dependencies that a node provides to a domain (a feature module, such as the registry).
 ///
 /// @param settings the settings of the whole node
 /// @param services the APIs that domains provide to each other and to heads

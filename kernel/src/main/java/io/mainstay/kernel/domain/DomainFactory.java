@@ -6,8 +6,8 @@ import io.mainstay.common.setting.SettingViolation;
 
 import java.util.List;
 
-/// Creates one domain of a node. The server has a list of factories and knows nothing else about
-/// the domains.
+/// Creates one domain (a feature module, such as the registry) of a node. The server has a list of
+/// factories and knows nothing else about the domains.
 public interface DomainFactory {
 
     /// Returns the domain's configuration keys.

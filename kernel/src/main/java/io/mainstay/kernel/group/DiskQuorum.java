@@ -1,6 +1,6 @@
 package io.mainstay.kernel.group;
 
-/// The disk space of a raft group's voters, as known to one replica.
+/// Whether a majority of a raft group's voters has disk space for writes, as known to one replica.
 public enum DiskQuorum {
     /// Only this node's own disk decides whether it accepts a write.
     OWN_DISK_DECIDES,

@@ -8,8 +8,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// Reads the payloads of applied commands by address. A payload is written once, to the journal,
-/// and is read from there.
+/// Reads the payloads of applied commands by address. A *payload* is the part of a log entry that a
+/// state machine reads back later. A payload is written once, to the journal, and is read from
+/// there.
 ///
 /// An *address* is a byte position in the concatenation of all entries of a raft group, and is the
 /// same on every replica. A command receives its address when it is decoded, see

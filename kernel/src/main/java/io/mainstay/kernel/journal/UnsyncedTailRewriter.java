@@ -8,7 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.NavigableMap;
 
 /// Rewrites the records that startup finds above the highest sync mark, before anything is appended
-/// after them.
+/// after them. A *sync mark* is a journal record that says up to which position the journal was
+/// synced.
 ///
 /// After a failed sync, Linux marks the unwritten pages as clean. Reads return the data from the
 /// page cache, and the next sync succeeds without writing it. After a reboot the disk then has

@@ -23,7 +23,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Sends and serves the calls of one [PeerLane]. Pending calls are confined to the event loop.
+/// Sends and serves the request-response calls between nodes on one [PeerLane], a class of traffic
+/// with its own connection. Pending calls are confined to the event loop.
 final class CallLane implements PeerCalls, LaneHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(CallLane.class);

@@ -4,7 +4,8 @@ import io.netty.channel.Channel;
 
 import java.nio.ByteBuffer;
 
-/// Handles the frames of one [PeerLane] on this node. Confined to the event loop.
+/// Handles the frames of one [PeerLane] (a class of traffic between nodes, with its own connection)
+/// on this node. Confined to the event loop.
 interface LaneHandler {
 
     /// Handles a request from `node`.

@@ -33,8 +33,9 @@ import java.util.function.Supplier;
 
 import javax.net.ssl.SSLException;
 
-/// The connection of one lane on which this node sends requests to one peer. It reconnects whenever
-/// it closes. [#send] is thread-safe; everything else is confined to the event loop.
+/// The connection of one lane (class of traffic) on which this node sends requests to one peer. It
+/// reconnects whenever it closes. [#send] is thread-safe; everything else is confined to the event
+/// loop.
 final class OutboundPeerConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(OutboundPeerConnection.class);

@@ -4,7 +4,7 @@ import io.mainstay.server.config.NodeConfig;
 
 import java.io.IOException;
 
-/// Starts a node and returns when all its heads are listening.
+/// Starts a node and returns when all its heads (protocol listeners) accept connections.
 @FunctionalInterface
 public interface NodeStarter {
 

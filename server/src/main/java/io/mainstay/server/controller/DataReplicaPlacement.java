@@ -6,7 +6,8 @@ import io.mainstay.server.health.RaftGroupReport;
 
 import java.util.List;
 
-/// The placement of the data replicas in one status snapshot.
+/// The placement of the data replicas in one status snapshot. *Data replicas* are a node's replicas
+/// of the raft groups that hold durable queues, topics and transactions.
 record DataReplicaPlacement(ClusterStatusSnapshot snapshot) {
 
     private List<RaftGroupReport> dataGroups() {

@@ -17,9 +17,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Decides whether this node hosts data replicas. Acquires them when too few other nodes have them.
-/// Releases them when the operator has moved them and the other nodes have them all. Both changes
-/// restart the node. Confined to one thread.
+/// Decides whether this node hosts data replicas: replicas of the raft groups that hold durable
+/// queues, topics and transactions. Acquires them when too few other nodes have them. Releases them
+/// when the operator has moved them and the other nodes have them all. Both changes restart the
+/// node. Confined to one thread.
 public final class LocalReplicaManager {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalReplicaManager.class);

@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/// Handles operator requests to move data replicas from one node to another. See
+/// Handles operator requests to move data replicas from one node to another. *Data replicas* are a
+/// node's replicas of the raft groups that hold durable queues, topics and transactions. See
 /// [io.mainstay.head.base.ClusterAdmin] for the responses.
 final class ReplicaMoveHandler {
 

@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.Collection;
 import java.util.Comparator;
 
-/// The progress of an operator-requested move of data replicas from one node to another.
+/// The progress of an operator-requested move of data replicas from one node to another. *Data
+/// replicas* are a node's replicas of the raft groups that hold durable queues, topics and
+/// transactions.
 ///
 /// @param from the source, which keeps its replicas until the other nodes have them all
 /// @param to the target; 0 if there is none yet

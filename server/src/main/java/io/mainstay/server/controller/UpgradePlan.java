@@ -8,7 +8,8 @@ import io.mainstay.kernel.group.FormatLevel;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// Decides whether a rolling upgrade can be finalized by raising the format level.
+/// Decides whether a rolling upgrade can be finalized by raising the format level, the newest
+/// version of the log and snapshot formats that nodes may write.
 ///
 /// @param from the current format level
 /// @param to the target format level

@@ -10,7 +10,8 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.OperatingSystemMXBean;
 
-/// A node's capacity for hosting data replicas.
+/// A node's capacity for hosting data replicas: replicas of the raft groups that hold durable
+/// queues, topics and transactions.
 ///
 /// @param freeBytes the free space on the data directory's disk; -1 if unknown
 /// @param journalBytes the size of the node's journal, which contains its data replicas

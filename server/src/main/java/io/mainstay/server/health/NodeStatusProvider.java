@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Provides the node's status to the heads.
+/// Provides the node's status to the heads (protocol listeners).
 ///
 /// @param diskLimitBytes the free disk space below which writes are rejected
 public record NodeStatusProvider(

@@ -25,8 +25,8 @@ import io.mainstay.transactions.service.TransactionDomain;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The domains and heads that make up a server. A new domain or head needs one line here and in no
-/// other file of the server.
+/// The domains (feature modules) and heads (protocol listeners) that make up a server. A new domain
+/// or head needs one line here and in no other file of the server.
 ///
 /// @param domains in start order: a domain may use the API of those before it
 /// @param heads in start and display order

@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// Starts a node's heads and lists their endpoints. One thread starts them; any thread may query.
+/// Starts a node's heads (protocol listeners) and lists their endpoints. One thread starts them;
+/// any thread may query.
 final class HeadManager {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeadManager.class);

@@ -51,9 +51,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
-/// A node without its heads: the locked data directory, the journal, the raft groups and the
-/// domains, all ready. It is not reachable from outside the process, and no lease expires before
-/// the domains are [opened][Domain#onListening].
+/// A node without its heads (protocol listeners): the locked data directory, the journal, the raft
+/// groups and the domains (feature modules), all ready. It is not reachable from outside the
+/// process, and no lease expires before the domains are [opened][Domain#onListening].
 ///
 /// @param services the services that the domains provide
 /// @param domains in start order

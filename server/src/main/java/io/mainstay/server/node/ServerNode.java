@@ -61,7 +61,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
-/// A running node: starts its [NodeCore] and then its heads, and stops them in reverse order.
+/// A running node: starts its [NodeCore] and then its heads (protocol listeners), and stops them in
+/// reverse order.
 public final class ServerNode implements StartedNode {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerNode.class);

@@ -26,7 +26,8 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Creates the components of this node's raft groups, at startup and again in a rebuild.
+/// Creates the components of this node's raft groups, at startup and again when a failed group is
+/// rebuilt in the running process.
 ///
 /// @param snapshotFetchInFlight whether a snapshot chunk is being fetched from another node; all
 ///     groups share this limit of one

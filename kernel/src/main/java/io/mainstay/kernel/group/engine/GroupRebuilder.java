@@ -17,7 +17,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Rebuilds a fenced raft group in the running process, while the other groups keep serving.
+/// Rebuilds a fenced raft group in the running process, while the other groups keep serving. A
+/// group is *fenced* when it has failed on this node and accepts no commands.
 ///
 /// ```
 /// WAITING  until the backoff has passed, the applier has stopped and the group's records are synced

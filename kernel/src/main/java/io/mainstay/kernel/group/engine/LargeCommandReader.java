@@ -16,7 +16,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Applies the entries of large commands, see [LargeCommands].
+/// Applies the entries of large commands, which do not fit one entry and are split into chunks, see
+/// [LargeCommands].
 ///
 /// It remembers only where the chunks are. No snapshot is taken between the first chunk and the
 /// last entry, so this state is never stored, and the log still has the chunks when a machine

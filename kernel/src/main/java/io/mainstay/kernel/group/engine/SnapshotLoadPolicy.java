@@ -11,8 +11,8 @@ import java.io.IOException;
 
 /// Decides what happens at startup to a raft group whose snapshot cannot be loaded.
 ///
-/// The group is fenced and the node serves the other groups. Its files and journal records are
-/// kept. The start fails instead in two cases:
+/// The group is fenced (taken out of service) and the node serves the other groups. Its files and
+/// journal records are kept. The start fails instead in two cases:
 /// - The group is `meta`, on which all others depend.
 /// - The file is corrupt and the group has other voters. They serve all of it, while this node
 ///   would serve only a part.

@@ -6,7 +6,8 @@ import org.apache.kafka.snapshot.RawSnapshotWriter;
 
 import java.util.Optional;
 
-/// The manifests of a group's snapshots, which are all that the raft engine sees of a snapshot.
+/// The manifests of a group's snapshots, which are all that the raft engine sees of a snapshot. A
+/// *manifest* holds the voter set; the state machines' state is in a separate file.
 public interface SnapshotManifests {
 
     boolean has(OffsetAndEpoch id);

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /// The [PayloadStore] that domains use. Joins the chunks of large payloads, and delegates to the
-/// group's current store, which each rebuild replaces.
+/// group's current store, which is replaced whenever the group is rebuilt after a failure.
 public record ChunkJoiningPayloadStore(Supplier<PayloadStore> delegate, LargeCommands layout)
         implements PayloadStore {
 

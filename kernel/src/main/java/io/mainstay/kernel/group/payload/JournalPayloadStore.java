@@ -20,6 +20,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 
 /// The [PayloadStore] of one raft group: an index of the journal records that hold payloads,
 /// including records that are no longer part of the raft log. Their address ranges do not overlap.
+/// An *address* is a byte position in the concatenation of a raft group's entries. A payload is
+/// *relocated* when compaction copies it to the journal's end.
 ///
 /// At startup, the replay collects the journal's batches. Their addresses are derived from the
 /// snapshot, which stores the total entry bytes up to its offset. Blocks of relocated payloads

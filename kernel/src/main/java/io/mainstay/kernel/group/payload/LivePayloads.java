@@ -9,7 +9,8 @@ import io.mainstay.kernel.group.replica.StateMachineSet;
 import java.util.Arrays;
 
 /// The addresses and lengths of the live payloads in an address range, sorted and without
-/// duplicates.
+/// duplicates. A payload is *live* while a state machine needs it. An *address* is a byte position
+/// in the concatenation of a raft group's entries.
 ///
 /// @param from first address of the range
 /// @param packed one long per payload: its length in the low 24 bits, and its address relative to

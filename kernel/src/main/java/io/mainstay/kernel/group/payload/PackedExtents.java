@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 import java.util.function.Consumer;
 
-/// A run of log batches that are consecutive by address and in the journal, delta-encoded in about
-/// ten bytes each. This keeps the index small: if messages arrive one by one, a backlog has one
-/// batch per message. Immutable.
+/// A run of log batches that are consecutive by address (byte position in the raft group's entries)
+/// and in the journal, delta-encoded in about ten bytes each. This keeps the index small: if
+/// messages arrive one by one, a backlog has one batch per message. Immutable.
 ///
 /// Each batch has five varints: the address gap to the previous batch, its entry bytes, the delta
 /// of its journal end position, its batch bytes, and the delta of its last offset.

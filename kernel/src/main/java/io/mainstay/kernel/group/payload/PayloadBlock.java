@@ -11,7 +11,8 @@ import java.util.Arrays;
 
 /// The live payloads of an address range, copied so that older journal records can be released.
 /// Stored as a record of type [io.mainstay.kernel.journal.RecordType#BODIES], whose header holds
-/// the range.
+/// the range. A payload is *live* while a state machine needs it. An *address* is a byte position
+/// in the concatenation of a raft group's entries.
 ///
 /// ```
 /// livenessOffset (8) | count (4) | per payload: address (8), position after this table (4) | payloads

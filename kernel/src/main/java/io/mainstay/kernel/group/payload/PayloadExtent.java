@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /// The address range that the entries of one log batch cover, and the batch's location in the
-/// journal.
+/// journal. An *address* is a byte position in the concatenation of a raft group's entries.
 final class PayloadExtent implements PayloadRecord {
 
     /// Min framing that the engine adds to an entry: length, attributes, timestamp, offset, null

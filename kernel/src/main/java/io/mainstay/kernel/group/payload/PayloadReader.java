@@ -14,7 +14,7 @@ import java.util.NavigableMap;
 /// from another replica if they are corrupt locally.
 ///
 /// Any thread. It takes no lock, so a read that fails while the apply thread relocates its record
-/// is retried at the new location.
+/// (copies it to the journal's end) is retried at the new location.
 final class PayloadReader {
 
     private final int group;

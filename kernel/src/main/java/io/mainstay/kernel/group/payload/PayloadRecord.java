@@ -10,7 +10,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /// A journal record that holds the payloads of an address range: a log batch, or a block of
-/// relocated payloads. Thread-safe.
+/// payloads that compaction copied to the journal's end. An *address* is a byte position in the
+/// concatenation of a raft group's entries. Thread-safe.
 public sealed interface PayloadRecord extends PayloadSpan permits PayloadExtent, PayloadBlock {
 
     /// The journal position at which the record ends.

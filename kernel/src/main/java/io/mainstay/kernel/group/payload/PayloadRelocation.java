@@ -9,8 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// One relocation of payloads from the start of the journal to its end: a group's oldest records,
-/// their live payloads, and the blocks that replace them. Each block is valid by itself, whether or
-/// not the others become durable. One thread at a time, see [PayloadRelocator].
+/// their live payloads, and the blocks that replace them. It lets old segments be deleted. A
+/// payload is *live* while a state machine needs it. Each block is valid by itself, whether or not
+/// the others become durable. One thread at a time, see [PayloadRelocator].
 public final class PayloadRelocation {
 
     /// Max payload bytes to copy in one relocation.

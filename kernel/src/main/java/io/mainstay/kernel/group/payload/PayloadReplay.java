@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Collects the records with payloads during a journal replay, until a snapshot determines their
-/// addresses. Not thread-safe.
+/// addresses (byte positions in the concatenation of the raft group's entries). Not thread-safe.
 final class PayloadReplay {
 
     /// The log's batches, with provisional addresses relative to an arbitrary origin.

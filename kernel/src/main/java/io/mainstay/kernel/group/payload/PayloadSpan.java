@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 import java.util.NavigableMap;
 
-/// One or more consecutive journal records that hold the payloads of an address range.
+/// One or more consecutive journal records that hold the payloads of an address range. An *address*
+/// is a byte position in the concatenation of a raft group's entries.
 public sealed interface PayloadSpan permits PayloadRecord, PackedExtents {
 
     /// The first address of the range.

@@ -5,7 +5,9 @@ import io.mainstay.kernel.group.StateMachine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/// The live payloads of an address range that another replica has requested.
+/// The live payloads of an address range that another replica has requested. A payload is *live*
+/// while a state machine needs it. An *address* is a byte position in the concatenation of a raft
+/// group's entries.
 ///
 /// @param to the end of the range
 /// @param livenessOffset the last applied offset when the live payloads were determined

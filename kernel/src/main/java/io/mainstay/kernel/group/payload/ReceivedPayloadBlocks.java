@@ -3,8 +3,8 @@ package io.mainstay.kernel.group.payload;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/// Payload blocks that wait for their snapshot to be installed. They retain their journal records
-/// meanwhile. Thread-safe.
+/// Blocks of payloads that were fetched from another replica, and wait for the snapshot that refers
+/// to them to be installed. They retain their journal records meanwhile. Thread-safe.
 final class ReceivedPayloadBlocks {
 
     /// In journal order.

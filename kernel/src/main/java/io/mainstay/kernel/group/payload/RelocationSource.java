@@ -1,6 +1,7 @@
 package io.mainstay.kernel.group.payload;
 
-/// The applied state of one raft group, as the [PayloadRelocator] examines it. Apply thread only.
+/// The applied state of one raft group, as the [PayloadRelocator] examines it to compact the
+/// journal. Apply thread only.
 public interface RelocationSource {
 
     /// Returns the oldest journal position that this group's payloads need, or `fallback` if there

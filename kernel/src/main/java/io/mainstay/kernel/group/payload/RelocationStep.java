@@ -1,6 +1,7 @@
 package io.mainstay.kernel.group.payload;
 
-/// The result of examining the oldest records that hold payloads.
+/// The next step of journal compaction, found by examining the oldest records that hold payloads:
+/// the records were released, their payloads must be copied, or nothing can be done yet.
 public sealed interface RelocationStep {
     RelocationStep NOT_NOW = new NotNow();
     RelocationStep RELEASED = new Released();

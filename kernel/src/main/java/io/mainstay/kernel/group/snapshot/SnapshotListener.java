@@ -2,7 +2,8 @@ package io.mainstay.kernel.group.snapshot;
 
 import org.apache.kafka.server.common.OffsetAndEpoch;
 
-/// Passes a durable snapshot state to the driver, which registers it with the engine.
+/// Notifies the driver thread that a snapshot's state is durable. The driver then registers the
+/// snapshot with the raft engine.
 public interface SnapshotListener {
     void onSnapshotWritten(OffsetAndEpoch id, long timeMs);
 }
