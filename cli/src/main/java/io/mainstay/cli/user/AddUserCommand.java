@@ -91,7 +91,7 @@ final class AddUserCommand extends UserAdminCommand {
         return !CliJson.list(response, "closed").isEmpty()
                 ? "\nAuthentication is now required on "
                         + TextTable.text(CliJson.member(response, "closed"))
-                        + " and for messaging. Use --user "
+                        + ", and for AMQP, Kafka, dtm and Seata. Use --user "
                         + name
                         + " with MAINSTAY_PASSWORD in the CLI,\nand http://NAME:PASSWORD@host:8761/eureka in Eureka clients (add a user with --role service for them)."
                 : "";
