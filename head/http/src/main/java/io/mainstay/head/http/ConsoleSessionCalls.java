@@ -6,6 +6,10 @@ import io.mainstay.access.api.UserInfo;
 import io.mainstay.access.api.VerificationResult;
 import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.base.GuestRule;
+import io.mainstay.head.http.router.AdminAuditLog;
+import io.mainstay.head.http.router.AdminPermission;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.web.RemoteAddresses;
 import io.vertx.core.http.HttpMethod;
 

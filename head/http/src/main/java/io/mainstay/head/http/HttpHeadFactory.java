@@ -17,6 +17,7 @@ import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.NodeBackup;
 import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.base.ZooKeeperAdminCommands;
+import io.mainstay.head.http.router.AdminServices;
 import io.mainstay.head.web.PublicUrl;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.messaging.api.Messaging;

@@ -4,6 +4,7 @@ import io.mainstay.access.service.AccessService;
 import io.mainstay.access.state.AccessMachine;
 import io.mainstay.head.base.AccessAuthenticator;
 import io.mainstay.head.base.NodeBackup;
+import io.mainstay.head.http.router.AdminServices;
 import io.mainstay.head.web.HttpEventLoops;
 import io.mainstay.head.web.PublicUrl;
 import io.mainstay.head.web.WebServerConfig;
@@ -49,22 +50,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /// Runs the admin API on a free loopback port, over real domains, raft groups and disk.
-final class AdminFixture implements AutoCloseable {
+public final class AdminFixture implements AutoCloseable {
 
-    static final String ROOT_PASSWORD = "root password";
+    public static final String ROOT_PASSWORD = "root password";
 
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    final AccessService access;
-    final RegistryService registry;
-    final MessagingService messaging;
-    final RecordingDefinitions definitions = new RecordingDefinitions();
+    public final AccessService access;
+    public final RegistryService registry;
+    public final MessagingService messaging;
+    public final RecordingDefinitions definitions = new RecordingDefinitions();
 
     /// The reason why publishers are blocked.
-    volatile String alarm = "";
+    public volatile String alarm = "";
 
-    volatile NodeBackup backup = (to, ended) -> ended.accept(null);
+    public volatile NodeBackup backup = (to, ended) -> ended.accept(null);
 
     private final Vertx vertx = HttpEventLoops.start(1);
     private final HttpClient client = HttpClient.newHttpClient();
@@ -73,40 +74,40 @@ final class AdminFixture implements AutoCloseable {
     private final HttpHead head;
 
     /// An HTTP response; the body is null if it is not JSON.
-    record Response(HttpResponse<String> http, JsonNode json) {
-        int status() {
+    public record Response(HttpResponse<String> http, JsonNode json) {
+        public int status() {
             return http.statusCode();
         }
 
-        String header(String name) {
+        public String header(String name) {
             return String.join("; ", http.headers().allValues(name));
         }
 
-        String code() {
+        public String code() {
             return json.path("code").asString("");
         }
 
-        String message() {
+        public String message() {
             return json.path("message").asString("");
         }
 
-        String text(String field) {
+        public String text(String field) {
             return json.path(field).asString("");
         }
     }
 
-    AdminFixture(Path directory) throws Exception {
+    public AdminFixture(Path directory) throws Exception {
         this(directory, true);
     }
 
     /// @param loopback whether the head treats its address as loopback; it always listens on
     ///     loopback
-    AdminFixture(Path directory, boolean loopback) throws Exception {
+    public AdminFixture(Path directory, boolean loopback) throws Exception {
         this(directory, loopback, null);
     }
 
     /// @param publicUrl the URL of a simulated reverse proxy
-    AdminFixture(Path directory, boolean loopback, @Nullable PublicUrl publicUrl) throws Exception {
+    public AdminFixture(Path directory, boolean loopback, @Nullable PublicUrl publicUrl) throws Exception {
         Platform platform = RealPlatform.at(directory);
         journal = SegmentedJournal.open(new JournalConfig(1 << 20, 0), platform);
         AtomicReference<RaftGroups> opened = new AtomicReference<>();
@@ -185,17 +186,17 @@ final class AdminFixture implements AutoCloseable {
         registry.onListenersOpened();
     }
 
-    int port() {
+    public int port() {
         return head.port();
     }
 
-    String base() {
+    public String base() {
         return "http://127.0.0.1:" + port();
     }
 
     /// Creates the admin `root` and one user per other role, named after the role in lower case.
     /// All have the same password.
-    void createUsers() throws Exception {
+    public void createUsers() throws Exception {
         put("/users/root", "{\"password\":\"" + ROOT_PASSWORD + "\"}");
         for (String role : List.of("OPERATOR", "VIEWER", "SERVICE")) {
             send(
@@ -206,15 +207,15 @@ final class AdminFixture implements AutoCloseable {
         }
     }
 
-    static String[] root() {
+    public static String[] root() {
         return as("root");
     }
 
-    static String[] as(String user) {
+    public static String[] as(String user) {
         return basic(user, ROOT_PASSWORD);
     }
 
-    static String[] basic(String user, String password) {
+    public static String[] basic(String user, String password) {
         String pair = user + ":" + password;
         return new String[] {
             "Authorization",
@@ -222,24 +223,24 @@ final class AdminFixture implements AutoCloseable {
         };
     }
 
-    Response get(String path, String... headers) throws Exception {
+    public Response get(String path, String... headers) throws Exception {
         return send("GET", path, "", headers);
     }
 
-    Response put(String path, String body, String... headers) throws Exception {
+    public Response put(String path, String body, String... headers) throws Exception {
         return send("PUT", path, body, headers);
     }
 
-    Response post(String path, String body, String... headers) throws Exception {
+    public Response post(String path, String body, String... headers) throws Exception {
         return send("POST", path, body, headers);
     }
 
-    Response delete(String path, String... headers) throws Exception {
+    public Response delete(String path, String... headers) throws Exception {
         return send("DELETE", path, "", headers);
     }
 
     /// @param path relative to `/api/v1`, or absolute if it starts with two slashes
-    Response send(String method, String path, String body, String... headers) throws Exception {
+    public Response send(String method, String path, String body, String... headers) throws Exception {
         String url = base() + (path.startsWith("//") ? path.substring(1) : "/api/v1" + path);
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(URI.create(url))
@@ -255,7 +256,7 @@ final class AdminFixture implements AutoCloseable {
 
     /// Sends a raw request and returns the status line, for headers that HTTP clients do not let a
     /// caller set.
-    String raw(String request) throws IOException {
+    public String raw(String request) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port())) {
             socket.setSoTimeout((int) TIMEOUT.toMillis());
             socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));

@@ -3,6 +3,7 @@ package io.mainstay.head.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.http.router.AdminServices;
 import io.mainstay.head.web.WebServerConfig;
 
 import org.junit.jupiter.api.AfterEach;

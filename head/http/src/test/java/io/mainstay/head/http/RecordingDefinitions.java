@@ -1,6 +1,7 @@
 package io.mainstay.head.http;
 
 import io.mainstay.head.base.BrokerDefinitions;
+import io.mainstay.head.base.BrokerDefinitions.ImportResult;
 
 import org.jspecify.annotations.Nullable;
 
@@ -12,13 +13,13 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /// A fake that records the imported file and the importing user.
-final class RecordingDefinitions implements BrokerDefinitions {
+public final class RecordingDefinitions implements BrokerDefinitions {
 
-    @Nullable String loaded;
-    @Nullable String user;
+    public @Nullable String loaded;
+    public @Nullable String user;
 
     /// Simulates the effects of the imported file.
-    Supplier<CompletableFuture<?>> onLoad = () -> CompletableFuture.completedFuture(null);
+    public Supplier<CompletableFuture<?>> onLoad = () -> CompletableFuture.completedFuture(null);
 
     @Override
     public Map<String, @Nullable Object> export() {

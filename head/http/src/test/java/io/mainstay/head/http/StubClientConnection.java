@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /// A fake client connection with one channel and one consumer.
-final class StubClientConnection implements ClientConnection {
+public final class StubClientConnection implements ClientConnection {
 
     private static final String NAME = "127.0.0.1:40000 -> 127.0.0.1:5672";
 
     /// The recorded close requests: the channel number and the reason.
-    final List<String> closed = new CopyOnWriteArrayList<>();
+    public final List<String> closed = new CopyOnWriteArrayList<>();
 
     @Override
     public String id() {

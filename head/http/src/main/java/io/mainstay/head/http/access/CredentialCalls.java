@@ -1,0 +1,149 @@
+package io.mainstay.head.http.access;
+
+import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.UserInfo;
+import io.mainstay.access.api.VerificationResult;
+import io.mainstay.head.http.router.AdminAuditLog;
+import io.mainstay.head.http.router.AdminPermission;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.AdminRoute;
+import io.vertx.core.http.HttpMethod;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Map;
+
+/// `/api/v1/users/{user}/password` and `…/tokens/{label}`: sets passwords and manages tokens. A
+/// generated secret is returned once, in the response, and can never be read again.
+public final class CredentialCalls {
+
+    private static final int BODY_BYTES = 4 << 10;
+    private static final String USER = "/api/v1/users/{user}";
+    private static final String TOKEN = USER + "/tokens/{label}";
+
+    private final AccessControl access;
+
+    public CredentialCalls(AccessControl access) {
+        this.access = access;
+    }
+
+    public List<AdminRoute> routes() {
+        return List.of(
+                new AdminRoute(
+                        HttpMethod.PUT,
+                        USER + "/password",
+                        AdminPermission.READ,
+                        this::changePassword),
+                new AdminRoute(HttpMethod.PUT, TOKEN, AdminPermission.ADMINISTER, this::putToken),
+                new AdminRoute(
+                        HttpMethod.DELETE, TOKEN, AdminPermission.ADMINISTER, this::removeToken));
+    }
+
+    /// Admins can set any password. Other users can set only their own, and must send the current
+    /// one.
+    private void changePassword(AdminRequest request) {
+        String name = request.pathParam(0);
+        boolean admin = AdminPermission.ADMINISTER.isGrantedTo(request.principal().role());
+        if (!admin && !request.principal().name().equals(name)) {
+            request.respondError(
+                    403,
+                    "role",
+                    request.principal().displayName()
+                            + " is not authorized to change another user's password",
+                    AdminPermission.ADMINISTER.grantedRoles());
+            return;
+        }
+        request.readBody(
+                BODY_BYTES,
+                body -> {
+                    String password = body.string("password");
+                    String current =
+                            admin ? body.string("current", "") : body.requiredString("current");
+                    body.rejectUnknownFields();
+                    if (admin) {
+                        setPassword(request, name, password);
+                    } else {
+                        access.checkPassword(
+                                name,
+                                current,
+                                request.onLoop(
+                                        verification ->
+                                                onPasswordChecked(
+                                                        request, name, password, verification)));
+                    }
+                });
+    }
+
+    private void onPasswordChecked(
+            AdminRequest request,
+            String name,
+            @Nullable String password,
+            VerificationResult verification) {
+        switch (verification) {
+            case VerificationResult.Granted granted -> setPassword(request, name, password);
+            case VerificationResult.Denied denied -> {
+                AdminAuditLog.log(request.principal(), "new password of " + name, "rejected");
+                request.respondError(403, "credentials", "the current password is wrong", "");
+            }
+            case VerificationResult.NotCached unsure -> respondBusy(request);
+            case VerificationResult.Unavailable unavailable -> respondBusy(request);
+        }
+    }
+
+    private static void respondBusy(AdminRequest request) {
+        request.respondError(
+                503,
+                "busy",
+                "too many password checks are in progress",
+                "a retry of the same request");
+    }
+
+    private void setPassword(AdminRequest request, String name, @Nullable String requested) {
+        String password = requested == null ? access.newPassword() : requested;
+        Map<String, Object> fields =
+                requested == null
+                        ? Map.of("name", name, "password", password)
+                        : Map.of("name", name);
+        access.changePassword(
+                name,
+                password,
+                UserChangeResponses.responder(request, "new password of " + name, 200, fields));
+    }
+
+    private void putToken(AdminRequest request) {
+        String name = request.pathParam(0);
+        String label = request.pathParam(1);
+        UserInfo user = access.user(name).orElse(null);
+        if (user != null && request.isCreateOnly() && user.tokens().contains(label)) {
+            UserChangeResponses.respondExists(
+                    request, "user " + name + " already has a token named " + label);
+            return;
+        }
+        request.readBody(
+                BODY_BYTES,
+                body -> {
+                    body.rejectUnknownFields();
+                    String token = access.newToken();
+                    access.putToken(
+                            name,
+                            label,
+                            token,
+                            UserChangeResponses.responder(
+                                    request,
+                                    "token " + label + " of " + name,
+                                    200,
+                                    Map.of("user", name, "label", label, "token", token)));
+                });
+    }
+
+    private void removeToken(AdminRequest request) {
+        String name = request.pathParam(0);
+        String label = request.pathParam(1);
+        access.removeToken(
+                name,
+                label,
+                UserChangeResponses.responder(
+                        request, "removal of token " + label + " of " + name, 200, Map.of()));
+    }
+}

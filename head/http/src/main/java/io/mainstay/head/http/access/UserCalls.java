@@ -1,0 +1,246 @@
+package io.mainstay.head.http.access;
+
+import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.AccessOutcome;
+import io.mainstay.access.api.Role;
+import io.mainstay.access.api.UserInfo;
+import io.mainstay.head.http.router.AdminPermission;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.service.DeletedUserCleanup;
+import io.vertx.core.http.HttpMethod;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// `/api/v1/users` and `/api/v1/users/{user}`: manages users. A generated password is returned
+/// once, in the response, and can never be read again.
+public final class UserCalls {
+
+    private static final int BODY_BYTES = 4 << 10;
+    private static final String USERS = "/api/v1/users";
+    private static final String USER = USERS + "/{user}";
+
+    private final AccessControl access;
+    private final boolean protectLastUser;
+    private final @Nullable Messaging messaging;
+    private final Supplier<List<String>> portsClosedByNewUser;
+
+    /// @param protectLastUser whether to reject deleting the last user, which would lock out all
+    ///     clients
+    /// @param messaging holds the users' messaging permissions and limits; `null` without messaging
+    /// @param portsClosedByNewUser the open ports that creating a non-CLIENT user closes
+    public UserCalls(
+            AccessControl access,
+            boolean protectLastUser,
+            @Nullable Messaging messaging,
+            Supplier<List<String>> portsClosedByNewUser) {
+        this.portsClosedByNewUser = portsClosedByNewUser;
+        this.access = access;
+        this.protectLastUser = protectLastUser;
+        this.messaging = messaging;
+    }
+
+    public List<AdminRoute> routes() {
+        return List.of(
+                new AdminRoute(HttpMethod.GET, USERS, AdminPermission.ADMINISTER, this::list),
+                new AdminRoute(HttpMethod.GET, USER, AdminPermission.ADMINISTER, this::show),
+                new AdminRoute(HttpMethod.PUT, USER, AdminPermission.ADMINISTER, this::put),
+                new AdminRoute(HttpMethod.DELETE, USER, AdminPermission.ADMINISTER, this::remove));
+    }
+
+    private void list(AdminRequest request) {
+        List<Map<String, Object>> items = access.users().stream().map(UserCalls::toJson).toList();
+        request.respond(200, Map.of("items", items));
+    }
+
+    private void show(AdminRequest request) {
+        Optional<UserInfo> user = access.user(request.pathParam(0));
+        if (user.isPresent()) {
+            request.respond(200, toJson(user.get()));
+        } else {
+            respondNotFound(request);
+        }
+    }
+
+    private static Map<String, Object> toJson(UserInfo user) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("name", user.name());
+        fields.put("role", user.role().name());
+        fields.put("namespaces", user.namespaces());
+        fields.put("tokens", user.tokens());
+        fields.put("createdMs", user.createdMs());
+        fields.put("changedMs", user.changedMs());
+        return fields;
+    }
+
+    private void put(AdminRequest request) {
+        request.readBody(
+                BODY_BYTES,
+                body -> {
+                    Role role = parseRole(body.string("role"));
+                    String password = body.string("password");
+                    List<String> namespaces = body.stringList("namespaces");
+                    body.rejectUnknownFields();
+                    UserInfo existing = access.user(request.pathParam(0)).orElse(null);
+                    if (existing == null) {
+                        add(request, role, password, namespaces);
+                    } else {
+                        update(request, existing, role, password, namespaces);
+                    }
+                });
+    }
+
+    private void add(
+            AdminRequest request,
+            @Nullable Role requestedRole,
+            @Nullable String requestedPassword,
+            @Nullable List<String> requestedNamespaces)
+            throws BadRequestException {
+        Role role = requestedRole == null && !access.isAuthRequired() ? Role.ADMIN : requestedRole;
+        if (role == null) {
+            throw new BadRequestException("role", "role is missing", roleNames());
+        }
+        String name = request.pathParam(0);
+        String password = requestedPassword == null ? access.newPassword() : requestedPassword;
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("name", name);
+        List<String> namespaces = requestedNamespaces == null ? List.of() : requestedNamespaces;
+        fields.put("role", role.name());
+        fields.put("namespaces", namespaces);
+        fields.put("first", !access.isAuthRequired());
+        fields.put("closed", role == Role.CLIENT ? List.of() : portsClosedByNewUser.get());
+        if (requestedPassword == null) {
+            fields.put("password", password);
+        }
+        access.putUser(
+                name,
+                role,
+                namespaces,
+                password,
+                UserChangeResponses.responder(
+                        request,
+                        "new user " + name + " = " + role + namespaceSuffix(namespaces),
+                        201,
+                        fields));
+    }
+
+    /// Formats the namespaces for the audit log.
+    private static String namespaceSuffix(List<String> namespaces) {
+        return namespaces.isEmpty() ? "" : " in " + String.join(", ", namespaces);
+    }
+
+    private void update(
+            AdminRequest request,
+            UserInfo existing,
+            @Nullable Role role,
+            @Nullable String password,
+            @Nullable List<String> namespaces)
+            throws BadRequestException {
+        String name = existing.name();
+        if (request.isCreateOnly()) {
+            UserChangeResponses.respondExists(request, "user " + name + " already exists");
+        } else if (namespaces != null) {
+            updateWithNamespaces(request, name, role, password, namespaces);
+        } else if (role != null && password != null) {
+            String description = "user " + name + " = " + role + " with a new password";
+            access.putUser(name, role, password, responder(request, name, description));
+        } else if (role != null) {
+            access.changeRole(name, role, responder(request, name, "user " + name + " = " + role));
+        } else if (password != null) {
+            access.changePassword(
+                    name, password, responder(request, name, "new password of " + name));
+        } else {
+            throw new BadRequestException(
+                    "body", "the request has no field to change", "role, password, namespaces");
+        }
+    }
+
+    private void updateWithNamespaces(
+            AdminRequest request,
+            String name,
+            @Nullable Role role,
+            @Nullable String password,
+            List<String> namespaces)
+            throws BadRequestException {
+        String scope = namespaces.isEmpty() ? " in all namespaces" : namespaceSuffix(namespaces);
+        if (role != null && password != null) {
+            String description = "user " + name + " = " + role + scope + " with a new password";
+            access.putUser(name, role, namespaces, password, responder(request, name, description));
+        } else if (role != null) {
+            String description = "user " + name + " = " + role + scope;
+            access.changeRole(name, role, namespaces, responder(request, name, description));
+        } else if (password == null) {
+            access.changeNamespaces(
+                    name, namespaces, responder(request, name, "user " + name + scope));
+        } else {
+            throw new BadRequestException(
+                    "role",
+                    "role is required to change namespaces and password together",
+                    roleNames());
+        }
+    }
+
+    private static Consumer<AccessOutcome> responder(
+            AdminRequest request, String name, String description) {
+        return UserChangeResponses.responder(request, description, 200, Map.of("name", name));
+    }
+
+    private static @Nullable Role parseRole(@Nullable String value) throws BadRequestException {
+        if (value == null) {
+            return null;
+        }
+        for (Role role : Role.values()) {
+            if (role.name().equals(value)) {
+                return role;
+            }
+        }
+        throw new BadRequestException(
+                "role", "role has an invalid value: '" + value + "'", roleNames());
+    }
+
+    private static String roleNames() {
+        return Arrays.toString(Role.values());
+    }
+
+    private void remove(AdminRequest request) {
+        String name = request.pathParam(0);
+        if (protectLastUser && access.users().size() == 1 && access.user(name).isPresent()) {
+            request.respondError(
+                    409,
+                    "LAST_USER",
+                    name
+                            + " is the last user and cannot be deleted, because other machines can reach this node",
+                    "deleting the last user on a node bound to loopback");
+            return;
+        }
+        Consumer<AccessOutcome> response =
+                UserChangeResponses.responder(request, "removal of user " + name, 200, Map.of());
+        access.removeUser(
+                name,
+                outcome -> {
+                    boolean removed =
+                            outcome instanceof AccessOutcome.Done
+                                    || outcome instanceof AccessOutcome.NotFound;
+                    if (messaging != null && removed) {
+                        DeletedUserCleanup.removePermissionsAndLimits(messaging.topology(), name)
+                                .thenRun(() -> response.accept(outcome));
+                    } else {
+                        response.accept(outcome);
+                    }
+                });
+    }
+
+    private static void respondNotFound(AdminRequest request) {
+        request.respondError(404, "no-user", "user not found: " + request.pathParam(0), "");
+    }
+}

@@ -1,0 +1,354 @@
+package io.mainstay.head.http.cluster;
+
+import io.mainstay.head.base.ClusterAdmin;
+import io.mainstay.head.http.router.AdminAuditLog;
+import io.mainstay.head.http.router.AdminPermission;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.BadRequestException;
+import io.vertx.core.http.HttpMethod;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// `/api/v1/cluster`: shows the cluster and manages its membership, leaders, replicas, CA and
+/// upgrades.
+public final class ClusterCalls {
+
+    private static final int BODY_BYTES = 4 << 10;
+    private static final String PATH = "/api/v1/cluster";
+    private static final String NODE = PATH + "/nodes/{node}";
+
+    /// How long a rebalance observes the nodes before it moves leaders.
+    private static final int DEFAULT_SAMPLE_SECONDS = 10;
+
+    private static final int MAX_SAMPLE_SECONDS = 60;
+
+    private final @Nullable ClusterAdmin cluster;
+
+    /// @param cluster `null` if this node knows of no cluster
+    public ClusterCalls(@Nullable ClusterAdmin cluster) {
+        this.cluster = cluster;
+    }
+
+    public List<AdminRoute> routes() {
+        return List.of(
+                new AdminRoute(
+                        HttpMethod.GET,
+                        PATH,
+                        AdminPermission.READ,
+                        request ->
+                                withCluster(
+                                        request, status -> respond(request, status.overview()))),
+                new AdminRoute(
+                        HttpMethod.GET,
+                        NODE + "/may-stop",
+                        AdminPermission.READ,
+                        request ->
+                                withCluster(
+                                        request,
+                                        status ->
+                                                respond(
+                                                        request,
+                                                        status.checkSafeToStop(
+                                                                request.pathParam(0))))),
+                new AdminRoute(
+                        HttpMethod.GET,
+                        NODE + "/removal",
+                        AdminPermission.READ,
+                        request ->
+                                withCluster(
+                                        request,
+                                        status ->
+                                                respond(
+                                                        request,
+                                                        status.planRemoval(request.pathParam(0))))),
+                new AdminRoute(
+                        HttpMethod.POST,
+                        PATH + "/invitations",
+                        AdminPermission.ADMINISTER,
+                        this::invite),
+                new AdminRoute(
+                        HttpMethod.POST,
+                        PATH + "/finalize",
+                        AdminPermission.ADMINISTER,
+                        this::finalizeUpgrade),
+                new AdminRoute(
+                        HttpMethod.POST,
+                        PATH + "/authority",
+                        AdminPermission.ADMINISTER,
+                        request ->
+                                withCluster(
+                                        request,
+                                        status ->
+                                                respondAudited(
+                                                        request,
+                                                        "rotation of the cluster CA",
+                                                        status::rotateCa))),
+                new AdminRoute(
+                        HttpMethod.PUT,
+                        NODE + "/drained",
+                        AdminPermission.ADMINISTER,
+                        request -> drain(request, true)),
+                new AdminRoute(
+                        HttpMethod.DELETE,
+                        NODE + "/drained",
+                        AdminPermission.ADMINISTER,
+                        request -> drain(request, false)),
+                new AdminRoute(
+                        HttpMethod.GET,
+                        NODE + "/replacement",
+                        AdminPermission.READ,
+                        request ->
+                                withCluster(
+                                        request,
+                                        status ->
+                                                respond(
+                                                        request,
+                                                        status.planReplacement(
+                                                                request.pathParam(0))))),
+                new AdminRoute(
+                        HttpMethod.PUT,
+                        NODE + "/replaced",
+                        AdminPermission.ADMINISTER,
+                        request -> replace(request, false)),
+                new AdminRoute(
+                        HttpMethod.DELETE,
+                        NODE + "/replaced",
+                        AdminPermission.ADMINISTER,
+                        request -> replace(request, true)),
+                new AdminRoute(
+                        HttpMethod.POST,
+                        PATH + "/rebalance",
+                        AdminPermission.ADMINISTER,
+                        this::rebalance),
+                new AdminRoute(
+                        HttpMethod.GET,
+                        PATH + "/copies",
+                        AdminPermission.READ,
+                        this::showReplicaPlan),
+                new AdminRoute(
+                        HttpMethod.POST,
+                        PATH + "/copies",
+                        AdminPermission.ADMINISTER,
+                        this::moveReplicas),
+                new AdminRoute(
+                        HttpMethod.PUT,
+                        NODE + "/copies",
+                        AdminPermission.ADMINISTER,
+                        this::keepReplicas),
+                new AdminRoute(HttpMethod.DELETE, NODE, AdminPermission.ADMINISTER, this::remove));
+    }
+
+    private void drain(AdminRequest request, boolean drained) {
+        withCluster(
+                request,
+                status ->
+                        respondAudited(
+                                request,
+                                (drained ? "drain of node " : "cancellation of the drain of node ")
+                                        + request.pathParam(0),
+                                () -> status.drain(request.pathParam(0), drained)));
+    }
+
+    private void replace(AdminRequest request, boolean cancel) throws BadRequestException {
+        boolean loseData = request.query("lose-data", "false").equals("true");
+        withCluster(
+                request,
+                status ->
+                        respondAudited(
+                                request,
+                                (cancel
+                                                ? "cancellation of the replacement of node "
+                                                : "replacement of node ")
+                                        + request.pathParam(0),
+                                () -> status.replace(request.pathParam(0), cancel, loseData)));
+    }
+
+    private void rebalance(AdminRequest request) {
+        request.readBody(
+                BODY_BYTES,
+                body -> {
+                    int seconds =
+                            body.intValue("seconds", 1, MAX_SAMPLE_SECONDS, DEFAULT_SAMPLE_SECONDS);
+                    boolean byTurns = body.booleanValue("byTurns", false);
+                    boolean dryRun = body.booleanValue("dryRun", false);
+                    body.rejectUnknownFields();
+                    withCluster(
+                            request,
+                            status -> {
+                                if (dryRun) {
+                                    respond(
+                                            request,
+                                            status.rebalance(
+                                                    Duration.ofSeconds(seconds), byTurns, true));
+                                } else {
+                                    respondAudited(
+                                            request,
+                                            "rebalance of raft group leaders",
+                                            () ->
+                                                    status.rebalance(
+                                                            Duration.ofSeconds(seconds),
+                                                            byTurns,
+                                                            false));
+                                }
+                            });
+                });
+    }
+
+    private void showReplicaPlan(AdminRequest request) throws BadRequestException {
+        String from = request.query("from", "");
+        String to = request.query("to", "");
+        withCluster(request, status -> respond(request, status.planReplicaMove(from, to)));
+    }
+
+    private void moveReplicas(AdminRequest request) {
+        request.readBody(
+                BODY_BYTES,
+                body -> {
+                    String from = body.string("from", "");
+                    String to = body.string("to", "");
+                    body.rejectUnknownFields();
+                    withCluster(
+                            request,
+                            status ->
+                                    respondAudited(
+                                            request,
+                                            "move of data replicas from node "
+                                                    + from
+                                                    + " to node "
+                                                    + to,
+                                            () -> status.moveReplicas(from, to)));
+                });
+    }
+
+    private void keepReplicas(AdminRequest request) {
+        withCluster(
+                request,
+                status ->
+                        respondAudited(
+                                request,
+                                "keeping data replicas on node " + request.pathParam(0),
+                                () -> status.cancelReplicaMove(request.pathParam(0))));
+    }
+
+    private void finalizeUpgrade(AdminRequest request) {
+        request.readBody(
+                BODY_BYTES,
+                body -> {
+                    boolean dryRun = body.booleanValue("dryRun", false);
+                    body.rejectUnknownFields();
+                    withCluster(
+                            request,
+                            status -> {
+                                if (dryRun) {
+                                    respond(request, status.finalizeUpgrade(true));
+                                } else {
+                                    respondAudited(
+                                            request,
+                                            "finalization of the upgrade",
+                                            () -> status.finalizeUpgrade(false));
+                                }
+                            });
+                });
+    }
+
+    private void remove(AdminRequest request) throws BadRequestException {
+        boolean loseData = request.query("lose-data", "false").equals("true");
+        withCluster(
+                request,
+                status ->
+                        respondAudited(
+                                request,
+                                "removal of node " + request.pathParam(0),
+                                () -> status.remove(request.pathParam(0), loseData)));
+    }
+
+    private void invite(AdminRequest request) {
+        request.readBody(
+                BODY_BYTES,
+                body -> {
+                    String address = body.string("address", "");
+                    body.rejectUnknownFields();
+                    withCluster(
+                            request,
+                            status ->
+                                    respondAudited(
+                                            request,
+                                            "invitation of a node at " + address,
+                                            () -> status.invite(address)));
+                });
+    }
+
+    private void withCluster(AdminRequest request, Consumer<ClusterAdmin> action) {
+        if (cluster == null) {
+            request.respondError(
+                    503, "cluster", "cluster management is not available on this node", "");
+        } else {
+            action.accept(cluster);
+        }
+    }
+
+    /// Starts a change and responds with its result. Audits both the request and the outcome,
+    /// because the node may stop between them. The result is not logged: it may contain a token.
+    private static void respondAudited(
+            AdminRequest request,
+            String action,
+            Supplier<CompletionStage<Map<String, Object>>> change) {
+        AdminAuditLog.log(request.principal(), action, "requested");
+        CompletionStage<Map<String, Object>> result;
+        try {
+            result = change.get();
+        } catch (NoSuchElementException unknownNode) {
+            result = CompletableFuture.failedFuture(unknownNode);
+        }
+        respond(
+                request,
+                result.whenComplete(
+                        (fields, failure) ->
+                                AdminAuditLog.log(
+                                        request.principal(),
+                                        action,
+                                        failure == null
+                                                ? "done"
+                                                : "failed: " + unwrap(failure).getMessage())));
+    }
+
+    private static Throwable unwrap(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null
+                ? failure.getCause()
+                : failure;
+    }
+
+    private static void respond(AdminRequest request, CompletionStage<Map<String, Object>> result) {
+        Consumer<Map<String, Object>> done = request.onLoop(fields -> request.respond(200, fields));
+        Consumer<Throwable> failed = request.onLoop(failure -> respondFailure(request, failure));
+        result.whenComplete(
+                (fields, failure) -> {
+                    if (failure == null) {
+                        done.accept(fields);
+                    } else {
+                        failed.accept(failure);
+                    }
+                });
+    }
+
+    private static void respondFailure(AdminRequest request, Throwable failure) {
+        Throwable cause = unwrap(failure);
+        boolean unknown = cause instanceof NoSuchElementException;
+        request.respondError(
+                unknown ? 404 : 409,
+                unknown ? "node" : "cluster",
+                String.valueOf(cause.getMessage()),
+                "");
+    }
+}

@@ -1,0 +1,55 @@
+package io.mainstay.head.http.coordination;
+
+import io.mainstay.coordination.api.Coordination;
+import io.mainstay.coordination.api.LockRequest;
+import io.mainstay.head.http.router.AdminPermission;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.AdminRoute;
+import io.vertx.core.http.HttpMethod;
+
+import java.util.List;
+
+/// `/api/v1/coordination/barriers`: barriers, at which clients with coordination (ZooKeeper)
+/// sessions wait until a given number of them have entered. A barrier is stored as a lock whose
+/// name starts with `barrier:`.
+public final class BarrierCalls {
+
+    private static final int MAX_MEMBERS = 10_000;
+    private static final String BARRIER_PREFIX = "barrier:";
+
+    public List<AdminRoute> routes(CoordinationRouteFactory factory) {
+        return List.of(
+                factory.route(
+                        HttpMethod.PUT,
+                        "barriers/{barrier}",
+                        AdminPermission.LOCK,
+                        this::enterBarrier),
+                factory.route(
+                        HttpMethod.DELETE,
+                        "barriers/{barrier}",
+                        AdminPermission.LOCK,
+                        (request, coordination) ->
+                                PrefixedLocks.release(
+                                        request, coordination, BARRIER_PREFIX, "holder")));
+    }
+
+    /// Responds once `size` participants have entered the barrier.
+    private void enterBarrier(AdminRequest request, Coordination coordination) {
+        request.readBody(
+                PrefixedLocks.BODY_BYTES,
+                body -> {
+                    String session = body.requiredString("session");
+                    String holder = body.string("holder", "-");
+                    int size = body.intValue("size", 1, MAX_MEMBERS, 1);
+                    int waitMs = body.intValue("waitMs", 0, PrefixedLocks.MAX_WAIT_MS, 0);
+                    body.rejectUnknownFields();
+                    PrefixedLocks.acquire(
+                            request,
+                            coordination,
+                            session,
+                            new PrefixedLocks.LockSpec(
+                                    BARRIER_PREFIX, holder, LockRequest.BARRIER, size, ""),
+                            waitMs);
+                });
+    }
+}

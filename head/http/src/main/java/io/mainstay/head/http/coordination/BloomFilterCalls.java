@@ -1,0 +1,122 @@
+package io.mainstay.head.http.coordination;
+
+import io.mainstay.coordination.api.BloomFilters;
+import io.mainstay.coordination.api.Coordination;
+import io.mainstay.head.http.router.AdminPermission;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.BadRequestException;
+import io.vertx.core.http.HttpMethod;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// `/api/v1/coordination/filters`: Bloom filters.
+public final class BloomFilterCalls {
+
+    private static final int BODY_BYTES = 1 << 20;
+    private static final int DEFAULT_EXPECTED_KEYS = 100_000;
+
+    public List<AdminRoute> routes(CoordinationRouteFactory factory) {
+        return List.of(
+                factory.route(
+                        HttpMethod.GET, "filters", AdminPermission.READ, BloomFilterCalls::list),
+                factory.route(
+                        HttpMethod.POST,
+                        "filters/{filter}",
+                        AdminPermission.LOCK,
+                        BloomFilterCalls::add),
+                factory.route(
+                        HttpMethod.GET,
+                        "filters/{filter}",
+                        AdminPermission.LOCK,
+                        BloomFilterCalls::query),
+                factory.route(
+                        HttpMethod.DELETE,
+                        "filters/{filter}",
+                        AdminPermission.LOCK,
+                        BloomFilterCalls::remove));
+    }
+
+    private static void list(AdminRequest request, Coordination coordination) {
+        List<Map<String, Object>> items = new ArrayList<>();
+        coordination.filters().addCounts().forEach((name, added) -> items.add(toJson(name, added)));
+        request.respond(200, Map.of("items", items));
+    }
+
+    private static Map<String, Object> toJson(String name, long added) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("name", name);
+        fields.put("added", added);
+        return fields;
+    }
+
+    private static void add(AdminRequest request, Coordination coordination) {
+        request.readBody(
+                BODY_BYTES,
+                body -> {
+                    List<String> keys = body.stringList("add");
+                    int expected =
+                            body.intValue(
+                                    "expected",
+                                    1,
+                                    BloomFilters.MAX_EXPECTED_KEYS,
+                                    DEFAULT_EXPECTED_KEYS);
+                    body.rejectUnknownFields();
+                    if (keys == null || keys.size() > BloomFilters.MAX_KEYS_PER_CALL) {
+                        throw new BadRequestException(
+                                "add",
+                                "'add' is missing or has too many keys",
+                                "a list of up to %d strings"
+                                        .formatted(BloomFilters.MAX_KEYS_PER_CALL));
+                    }
+                    String name = request.pathParam(0);
+                    coordination
+                            .filters()
+                            .add(
+                                    name,
+                                    expected,
+                                    keys,
+                                    request.onLoop(
+                                            added -> {
+                                                if (added == null) {
+                                                    respondUnavailable(request);
+                                                } else {
+                                                    request.respond(200, toJson(name, added));
+                                                }
+                                            }));
+                });
+    }
+
+    private static void respondUnavailable(AdminRequest request) {
+        request.respondError(
+                503,
+                "UNAVAILABLE",
+                "cannot change the Bloom filter: writes are temporarily unavailable, or there are too many filters",
+                "");
+    }
+
+    private static void query(AdminRequest request, Coordination coordination)
+            throws BadRequestException {
+        boolean mayContain =
+                coordination.filters().mightContain(request.pathParam(0), request.query("key", ""));
+        request.respond(200, Map.of("mayHave", mayContain));
+    }
+
+    private static void remove(AdminRequest request, Coordination coordination) {
+        coordination
+                .filters()
+                .remove(
+                        request.pathParam(0),
+                        request.onLoop(
+                                removed -> {
+                                    if (removed == null) {
+                                        respondUnavailable(request);
+                                    } else {
+                                        request.respond(200, Map.of("removed", removed));
+                                    }
+                                }));
+    }
+}

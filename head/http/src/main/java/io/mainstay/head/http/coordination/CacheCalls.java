@@ -1,0 +1,180 @@
+package io.mainstay.head.http.coordination;
+
+import io.mainstay.coordination.api.Coordination;
+import io.mainstay.coordination.api.SharedCaches;
+import io.mainstay.coordination.api.SharedCaches.LookupResult;
+import io.mainstay.head.http.router.AdminPermission;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.JsonRequestBody;
+import io.vertx.core.http.HttpMethod;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// `/api/v1/coordination/caches`: shared caches, where one client loads a missing key while the
+/// others wait.
+public final class CacheCalls {
+
+    /// A JSON escape can take six bytes per character.
+    private static final int BODY_BYTES = 6 * SharedCaches.MAX_VALUE_BYTES;
+
+    private static final int SMALL_BODY_BYTES = 1 << 10;
+    private static final int DEFAULT_TTL_MS = 600_000;
+    private static final int DEFAULT_LOAD_MS = 30_000;
+    private static final int MAX_LOAD_MS = 600_000;
+    private static final int MAX_WAIT_MS = 25_000;
+
+    public List<AdminRoute> routes(CoordinationRouteFactory factory) {
+        String entryPath = "caches/{cache}/{key}";
+        return List.of(
+                factory.route(HttpMethod.GET, "caches", AdminPermission.READ, CacheCalls::list),
+                factory.route(HttpMethod.GET, entryPath, AdminPermission.LOCK, CacheCalls::peek),
+                factory.route(
+                        HttpMethod.POST, entryPath, AdminPermission.LOCK, CacheCalls::getOrLoad),
+                factory.route(HttpMethod.PUT, entryPath, AdminPermission.LOCK, CacheCalls::put),
+                factory.route(
+                        HttpMethod.DELETE, entryPath, AdminPermission.LOCK, CacheCalls::remove));
+    }
+
+    private static void list(AdminRequest request, Coordination coordination) {
+        List<Map<String, Object>> items = new ArrayList<>();
+        coordination
+                .caches()
+                .sizes()
+                .forEach((name, keys) -> items.add(Map.of("name", name, "keys", keys)));
+        request.respond(200, Map.of("items", items));
+    }
+
+    private static int parseTtlMs(JsonRequestBody body) throws BadRequestException {
+        return body.intValue(
+                "ttlMs",
+                1_000,
+                (int) Math.min(Integer.MAX_VALUE, SharedCaches.MAX_TTL_MS),
+                DEFAULT_TTL_MS);
+    }
+
+    private static void respondValue(AdminRequest request, @Nullable String text) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("value", text);
+        request.respond(200, fields);
+    }
+
+    private static void peek(AdminRequest request, Coordination coordination) {
+        LookupResult.Hit found =
+                coordination.caches().peek(request.pathParam(0), request.pathParam(1));
+        if (found == null) {
+            request.respondError(404, "not-cached", "key not found in the cache", "");
+        } else {
+            respondValue(request, found.value());
+        }
+    }
+
+    private static void getOrLoad(AdminRequest request, Coordination coordination) {
+        request.readBody(
+                SMALL_BODY_BYTES,
+                body -> {
+                    SharedCaches.LookupRequest lookup =
+                            new SharedCaches.LookupRequest(
+                                    request.pathParam(0),
+                                    request.pathParam(1),
+                                    parseTtlMs(body),
+                                    body.intValue("loadMs", 100, MAX_LOAD_MS, DEFAULT_LOAD_MS),
+                                    body.intValue("waitMs", 0, MAX_WAIT_MS, 0));
+                    body.rejectUnknownFields();
+                    coordination
+                            .caches()
+                            .lookup(lookup, request.onLoop(found -> onLookup(request, found)));
+                });
+    }
+
+    private static void onLookup(AdminRequest request, LookupResult found) {
+        switch (found) {
+            case LookupResult.Hit(String text) -> respondValue(request, text);
+            case LookupResult.Miss(long token) -> request.respond(200, Map.of("load", "" + token));
+            case LookupResult.Busy _ ->
+                    request.respondError(
+                            409, "still-loading", "another client is still loading this key", "");
+            case LookupResult.Unavailable(String reason) ->
+                    request.respondError(503, "UNAVAILABLE", reason, "");
+        }
+    }
+
+    private static long parseLoadToken(@Nullable String text) throws BadRequestException {
+        if (text == null || text.isEmpty()) {
+            return 0;
+        }
+        if (!text.matches("\\d{1,18}")) {
+            throw new BadRequestException(
+                    "load",
+                    "load has an invalid value: '" + text + "'",
+                    "the load token from the POST response");
+        }
+        return Long.parseLong(text);
+    }
+
+    private static void put(AdminRequest request, Coordination coordination) {
+        request.readBody(
+                BODY_BYTES,
+                body -> {
+                    String text = body.string("value");
+                    long token = parseLoadToken(body.string("load"));
+                    int ttlMs = parseTtlMs(body);
+                    body.rejectUnknownFields();
+                    if (text != null
+                            && text.getBytes(StandardCharsets.UTF_8).length
+                                    > SharedCaches.MAX_VALUE_BYTES) {
+                        throw new BadRequestException(
+                                "value",
+                                "the value is too large",
+                                "up to %d bytes".formatted(SharedCaches.MAX_VALUE_BYTES));
+                    }
+                    coordination
+                            .caches()
+                            .put(
+                                    request.pathParam(0),
+                                    request.pathParam(1),
+                                    token,
+                                    text,
+                                    ttlMs,
+                                    request.onLoop(
+                                            stored ->
+                                                    request.respond(200, Map.of("kept", stored))));
+                });
+    }
+
+    private static void remove(AdminRequest request, Coordination coordination)
+            throws BadRequestException {
+        long token = parseLoadToken(request.query("load", ""));
+        SharedCaches caches = coordination.caches();
+        if (token == 0) {
+            caches.remove(
+                    request.pathParam(0),
+                    request.pathParam(1),
+                    request.onLoop(
+                            removed -> {
+                                if (removed) {
+                                    request.respond(200, Map.of("removed", true));
+                                } else {
+                                    request.respondError(
+                                            503,
+                                            "UNAVAILABLE",
+                                            "the cache is temporarily unavailable for writes",
+                                            "");
+                                }
+                            }));
+        } else {
+            caches.release(
+                    request.pathParam(0),
+                    request.pathParam(1),
+                    token,
+                    request.onLoop(released -> request.respond(200, Map.of("removed", released))));
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.mainstay.head.http.coordination;
+
+import io.mainstay.coordination.api.Coordination;
+import io.mainstay.coordination.api.CoordinationTrees;
+import io.mainstay.head.http.router.AdminPermission;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.BadRequestException;
+import io.vertx.core.http.HttpMethod;
+
+import org.jspecify.annotations.Nullable;
+
+/// Creates routes under `/api/v1/coordination/` that resolve the `tree` query parameter, and
+/// respond with 503 if that tree is unavailable. The parameter selects one of the cluster's
+/// independent znode trees.
+///
+/// @param trees `null` if this node does not serve coordination
+public record CoordinationRouteFactory(@Nullable CoordinationTrees trees) {
+
+    public static final String PATH = "/api/v1/coordination/";
+
+    /// Handles a request for the selected tree.
+    public interface CoordinationHandler {
+        void run(AdminRequest request, Coordination coordination) throws BadRequestException;
+    }
+
+    /// @param path relative to [#PATH]
+    public AdminRoute route(
+            HttpMethod method,
+            String path,
+            AdminPermission permission,
+            CoordinationHandler handler) {
+        return new AdminRoute(
+                method,
+                PATH + path,
+                permission,
+                request -> {
+                    int number =
+                            request.query(
+                                    "tree",
+                                    CoordinationTrees.DEFAULT_TREE,
+                                    CoordinationTrees.MAX_TREES);
+                    Coordination coordination = trees == null ? null : trees.tree(number);
+                    if (coordination == null) {
+                        request.respondError(
+                                503,
+                                "coordination",
+                                "coordination (znodes, locks) is not available on this node",
+                                "");
+                    } else if (coordination.hasFailed()) {
+                        request.respondError(
+                                503,
+                                "coordination",
+                                "the raft group of tree %d has failed on this node: run 'mainstay status'"
+                                        .formatted(number),
+                                "");
+                    } else {
+                        handler.run(request, coordination);
+                    }
+                });
+    }
+}

@@ -1,0 +1,74 @@
+package io.mainstay.head.http.coordination;
+
+import io.mainstay.coordination.api.Coordination;
+import io.mainstay.coordination.api.IdAllocator;
+import io.mainstay.coordination.api.IdSpan;
+import io.mainstay.head.http.router.AdminPermission;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.AdminRoute;
+import io.vertx.core.http.HttpMethod;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// `/api/v1/coordination/ids`: generates unique, time-ordered Snowflake ids.
+public final class IdCalls {
+
+    private static final int BODY_BYTES = 1 << 10;
+    private static final int MAX_SPAN_MS = 60_000;
+
+    public List<AdminRoute> routes(CoordinationRouteFactory factory) {
+        return List.of(
+                factory.route(HttpMethod.POST, "ids", AdminPermission.LOCK, IdCalls::generate));
+    }
+
+    /// Responds with ids as strings, because many languages cannot parse them as JSON numbers
+    /// without loss. With `spanMs`, reserves a time span in which the client generates ids locally.
+    private static void generate(AdminRequest request, Coordination coordination) {
+        IdAllocator generator = coordination.ids();
+        request.readBody(
+                BODY_BYTES,
+                body -> {
+                    int spanMs = body.intValue("spanMs", 0, MAX_SPAN_MS, 0);
+                    int count = body.intValue("count", 1, IdAllocator.MAX_IDS_PER_CALL, 1);
+                    body.rejectUnknownFields();
+                    if (spanMs > 0) {
+                        generator.reserveSpan(
+                                spanMs, request.onLoop(span -> respondSpan(request, span)));
+                    } else {
+                        generator.next(count, request.onLoop(ids -> respondIds(request, ids)));
+                    }
+                });
+    }
+
+    private static void respondSpan(AdminRequest request, @Nullable IdSpan span) {
+        if (span == null) {
+            respondUnavailable(request);
+            return;
+        }
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("worker", span.worker());
+        fields.put("fromMs", span.fromMs());
+        fields.put("untilMs", span.untilMs());
+        request.respond(200, fields);
+    }
+
+    private static void respondIds(AdminRequest request, @Nullable List<Long> ids) {
+        if (ids == null) {
+            respondUnavailable(request);
+        } else {
+            request.respond(200, Map.of("ids", ids.stream().map(String::valueOf).toList()));
+        }
+    }
+
+    private static void respondUnavailable(AdminRequest request) {
+        request.respondError(
+                503,
+                "UNAVAILABLE",
+                "id generation is temporarily unavailable: retry the request",
+                "");
+    }
+}

@@ -1,0 +1,357 @@
+package io.mainstay.head.http.coordination;
+
+import io.mainstay.coordination.api.Coordination;
+import io.mainstay.coordination.api.LockOutcome;
+import io.mainstay.coordination.api.LockRequest;
+import io.mainstay.coordination.api.LockView;
+import io.mainstay.coordination.api.LockView.Holder;
+import io.mainstay.coordination.api.SessionOutcome;
+import io.mainstay.head.http.router.AdminPermission;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.BadRequestException;
+import io.vertx.core.http.HttpMethod;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/// `/api/v1/coordination/sessions`, `locks` and `counters`. Clients wait by long polling: a request
+/// blocks for at most 30 s, then the client repeats it.
+public final class LockAndCounterCalls {
+
+    private static final int BODY_BYTES = 64 << 10;
+    private static final int MAX_WAIT_MS = 30_000;
+    private static final int DEFAULT_SESSION_TIMEOUT_MS = 15_000;
+    private static final int MAX_SESSION_TIMEOUT_MS = 3_600_000;
+    private static final int MAX_DELTA = 1_000_000_000;
+    private static final int UNBOUNDED = Integer.MIN_VALUE;
+
+    public List<AdminRoute> routes(CoordinationRouteFactory factory) {
+        return List.of(
+                factory.route(HttpMethod.POST, "sessions", AdminPermission.LOCK, this::openSession),
+                factory.route(
+                        HttpMethod.PUT,
+                        "sessions/{session}",
+                        AdminPermission.LOCK,
+                        this::heartbeat),
+                factory.route(
+                        HttpMethod.DELETE,
+                        "sessions/{session}",
+                        AdminPermission.LOCK,
+                        this::closeSession),
+                factory.route(HttpMethod.GET, "locks", AdminPermission.READ, this::list),
+                factory.route(HttpMethod.GET, "locks/{lock}", AdminPermission.LOCK, this::show),
+                factory.route(HttpMethod.PUT, "locks/{lock}", AdminPermission.LOCK, this::acquire),
+                factory.route(
+                        HttpMethod.DELETE, "locks/{lock}", AdminPermission.LOCK, this::release),
+                factory.route(HttpMethod.GET, "counters", AdminPermission.READ, this::listCounters),
+                factory.route(
+                        HttpMethod.GET, "counters/{counter}", AdminPermission.LOCK, this::counter),
+                factory.route(
+                        HttpMethod.POST, "counters/{counter}", AdminPermission.LOCK, this::add));
+    }
+
+    private void openSession(AdminRequest request, Coordination coordination) {
+        request.readBody(
+                BODY_BYTES,
+                body -> {
+                    int timeoutMs =
+                            body.intValue(
+                                    "timeoutMs",
+                                    1,
+                                    MAX_SESSION_TIMEOUT_MS,
+                                    DEFAULT_SESSION_TIMEOUT_MS);
+                    body.rejectUnknownFields();
+                    coordination.openSession(
+                            timeoutMs,
+                            request.onLoop(outcome -> onSessionOpened(request, outcome)));
+                });
+    }
+
+    private static void onSessionOpened(AdminRequest request, SessionOutcome outcome) {
+        switch (outcome) {
+            case SessionOutcome.Open open -> {
+                Map<String, Object> fields = new LinkedHashMap<>();
+                fields.put("session", CoordinationSessionKey.encode(open));
+                fields.put("timeoutMs", open.timeoutMs());
+                request.respond(201, fields);
+            }
+            case SessionOutcome.Expired _ ->
+                    request.respondError(503, "expired", "the session has expired", "");
+            case SessionOutcome.Unavailable(String reason) ->
+                    request.respondError(503, "UNAVAILABLE", reason, "");
+        }
+    }
+
+    private void heartbeat(AdminRequest request, Coordination coordination) {
+        CoordinationSessionKey.authenticate(
+                request,
+                coordination,
+                request.pathParam(0),
+                key ->
+                        coordination.heartbeat(
+                                key.session(),
+                                request.onLoop(alive -> onHeartbeat(request, alive))));
+    }
+
+    private static void onHeartbeat(AdminRequest request, boolean alive) {
+        if (alive) {
+            request.respond(200, Map.of());
+        } else {
+            request.respondError(
+                    503,
+                    "UNAVAILABLE",
+                    "this node cannot determine whether the session has expired",
+                    "a retry of the same request, on any node");
+        }
+    }
+
+    private void closeSession(AdminRequest request, Coordination coordination) {
+        CoordinationSessionKey.authenticate(
+                request,
+                coordination,
+                request.pathParam(0),
+                key ->
+                        coordination.terminateSession(
+                                key.session(),
+                                request.onLoop(ended -> request.respond(200, Map.of()))));
+    }
+
+    private void list(AdminRequest request, Coordination coordination) {
+        List<Map<String, Object>> items =
+                coordination.locks().locks().stream()
+                        .sorted(Comparator.comparing(LockView::name))
+                        .map(LockAndCounterCalls::toJson)
+                        .toList();
+        request.respond(200, Map.of("items", items));
+    }
+
+    private static Map<String, Object> toJson(LockView lock) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("name", lock.name());
+        fields.put("of", lock.totalPermits());
+        fields.put("held", lock.held().stream().map(LockAndCounterCalls::toJson).toList());
+        fields.put("waiting", lock.waiting().stream().map(LockAndCounterCalls::toJson).toList());
+        fields.put("changed", lock.lastChangeToken());
+        return fields;
+    }
+
+    private static Map<String, Object> toJson(Holder holding) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("holder", holding.holder());
+        fields.put("session", "0x" + Long.toHexString(holding.session()));
+        fields.put("permits", holding.permits());
+        fields.put("token", holding.token());
+        fields.put("data", holding.data());
+        return fields;
+    }
+
+    /// Shows a lock. With `changedAfter`, waits until the lock has changed since that token.
+    private void show(AdminRequest request, Coordination coordination) throws BadRequestException {
+        String name = request.pathParam(0);
+        long after = queryLong(request, "changedAfter", -1);
+        int waitMs = request.query("waitMs", MAX_WAIT_MS, MAX_WAIT_MS);
+        Consumer<@Nullable LockView> response =
+                request.onLoop(
+                        lock ->
+                                request.respond(
+                                        200,
+                                        toJson(
+                                                lock == null
+                                                        ? new LockView(
+                                                                name, 0, List.of(), List.of(), 0)
+                                                        : lock)));
+        coordination.locks().await(name, lock -> hasChangedAfter(lock, after), waitMs, response);
+    }
+
+    /// @param after the token of the last change that the client has seen; if negative, any state
+    ///     matches
+    public static boolean hasChangedAfter(@Nullable LockView lock, long after) {
+        return after < 0 || (lock == null ? after > 0 : lock.lastChangeToken() > after);
+    }
+
+    public static long queryLong(AdminRequest request, String name, long defaultValue)
+            throws BadRequestException {
+        String text = request.query(name, Long.toString(defaultValue));
+        try {
+            return Long.parseLong(text);
+        } catch (NumberFormatException notANumber) {
+            throw new BadRequestException(
+                    name, name + " has an invalid value: '" + text + "'", "a number");
+        }
+    }
+
+    private void acquire(AdminRequest request, Coordination coordination) {
+        request.readBody(
+                BODY_BYTES,
+                body -> {
+                    String session = body.requiredString("session");
+                    String holder = body.string("holder", "-");
+                    int totalPermits = body.intValue("of", 1, LockRequest.ALL, LockRequest.ALL);
+                    int permits =
+                            body.intValue(
+                                    "permits", LockRequest.BARRIER, LockRequest.ALL, totalPermits);
+                    String data = body.string("data", "");
+                    int waitMs = body.intValue("waitMs", 0, MAX_WAIT_MS, 0);
+                    body.rejectUnknownFields();
+                    CoordinationSessionKey.authenticate(
+                            request,
+                            coordination,
+                            session,
+                            key ->
+                                    coordination
+                                            .locks()
+                                            .acquire(
+                                                    new LockRequest(
+                                                            key.session(),
+                                                            request.pathParam(0),
+                                                            holder,
+                                                            permits,
+                                                            totalPermits,
+                                                            data),
+                                                    waitMs,
+                                                    request.onLoop(
+                                                            outcome -> respond(request, outcome))));
+                });
+    }
+
+    private void release(AdminRequest request, Coordination coordination)
+            throws BadRequestException {
+        String holder = request.query("holder", "-");
+        CoordinationSessionKey.authenticate(
+                request,
+                coordination,
+                request.query("session", ""),
+                key ->
+                        coordination
+                                .locks()
+                                .release(
+                                        key.session(),
+                                        request.pathParam(0),
+                                        holder,
+                                        request.onLoop(outcome -> respond(request, outcome))));
+    }
+
+    public static void respond(AdminRequest request, LockOutcome outcome) {
+        switch (outcome) {
+            case LockOutcome.Granted(long token) -> request.respond(200, Map.of("token", token));
+            case LockOutcome.Released _ -> request.respond(200, Map.of("released", true));
+            case LockOutcome.NotHeld _ -> request.respond(200, Map.of("released", false));
+            case LockOutcome.Busy _ ->
+                    request.respondError(
+                            409,
+                            "busy",
+                            "the lock is held by another client",
+                            "a retry of the same request, to keep waiting");
+            case LockOutcome.Rejected(var reason) ->
+                    request.respondError(status(reason), reason.name(), errorMessage(reason), "");
+        }
+    }
+
+    private static int status(LockOutcome.Reason reason) {
+        return switch (reason) {
+            case SESSION_EXPIRED -> 404;
+            case OTHER_SIZE -> 409;
+            case BAD_REQUEST -> 400;
+            case TOO_MANY, UNAVAILABLE, UNKNOWN -> 503;
+        };
+    }
+
+    private static String errorMessage(LockOutcome.Reason reason) {
+        return switch (reason) {
+            case SESSION_EXPIRED -> "the session has expired";
+            case OTHER_SIZE -> "the lock is in use with a different number of permits";
+            case BAD_REQUEST ->
+                    "invalid lock request: names must have 1 to %d characters, data at most %d, and permits must be 0 to 'of'"
+                            .formatted(LockRequest.MAX_NAME_CHARS, LockRequest.MAX_DATA_CHARS);
+            case TOO_MANY -> "too many locks, or too many requests for this lock";
+            case UNAVAILABLE ->
+                    "the node is temporarily unavailable for writes: nothing was changed";
+            case UNKNOWN -> "the outcome is unknown: retry the same request to find out";
+        };
+    }
+
+    private void listCounters(AdminRequest request, Coordination coordination) {
+        List<Map<String, Object>> items = new ArrayList<>();
+        new TreeMap<>(coordination.locks().counters())
+                .forEach((name, value) -> items.add(counter(name, value)));
+        request.respond(200, Map.of("items", items));
+    }
+
+    private static Map<String, Object> counter(String name, long value) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("name", name);
+        fields.put("value", value);
+        return fields;
+    }
+
+    /// Shows a counter. With `atMost`, waits until the counter is at or below that value, like a
+    /// latch.
+    private void counter(AdminRequest request, Coordination coordination)
+            throws BadRequestException {
+        String name = request.pathParam(0);
+        long atMost = queryLong(request, "atMost", Long.MAX_VALUE);
+        coordination
+                .locks()
+                .awaitCounter(
+                        name,
+                        value -> value <= atMost,
+                        request.query("waitMs", MAX_WAIT_MS, MAX_WAIT_MS),
+                        request.onLoop(value -> respondCounter(request, name, value)));
+    }
+
+    private void add(AdminRequest request, Coordination coordination) {
+        request.readBody(
+                BODY_BYTES,
+                body -> {
+                    int delta = body.intValue("add", -MAX_DELTA, MAX_DELTA, 1);
+                    int min = body.intValue("least", -MAX_DELTA, MAX_DELTA, UNBOUNDED);
+                    body.rejectUnknownFields();
+                    String name = request.pathParam(0);
+                    if (min == UNBOUNDED) {
+                        coordination
+                                .locks()
+                                .addToCounter(
+                                        name,
+                                        delta,
+                                        request.onLoop(
+                                                value -> respondCounter(request, name, value)));
+                    } else {
+                        coordination
+                                .locks()
+                                .addToCounterWithFloor(
+                                        name,
+                                        delta,
+                                        min,
+                                        request.onLoop(
+                                                value -> onBoundedAdd(request, name, value)));
+                    }
+                });
+    }
+
+    private static void onBoundedAdd(
+            AdminRequest request, String name, @Nullable OptionalLong value) {
+        if (value != null && value.isEmpty()) {
+            request.respondError(409, "too-little", "the counter would fall below 'least'", "");
+        } else {
+            respondCounter(request, name, value == null ? null : value.getAsLong());
+        }
+    }
+
+    private static void respondCounter(AdminRequest request, String name, @Nullable Long value) {
+        if (value == null) {
+            request.respondError(
+                    503, "UNAVAILABLE", "the counter is temporarily unavailable for writes", "");
+        } else {
+            request.respond(200, counter(name, value));
+        }
+    }
+}

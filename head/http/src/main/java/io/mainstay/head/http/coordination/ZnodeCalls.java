@@ -1,0 +1,344 @@
+package io.mainstay.head.http.coordination;
+
+import io.mainstay.coordination.api.Coordination;
+import io.mainstay.coordination.api.CoordinationError;
+import io.mainstay.coordination.api.CreateMode;
+import io.mainstay.coordination.api.WriteOutcome;
+import io.mainstay.coordination.api.ZnodeChange;
+import io.mainstay.coordination.api.ZnodeChangeResult;
+import io.mainstay.coordination.tree.Acl;
+import io.mainstay.coordination.tree.AclIdentity;
+import io.mainstay.coordination.tree.TreeCursor;
+import io.mainstay.coordination.tree.Znode;
+import io.mainstay.coordination.tree.ZnodePath;
+import io.mainstay.head.http.router.AdminAuditLog;
+import io.mainstay.head.http.router.AdminPermission;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.JsonRequestBody;
+import io.vertx.core.http.HttpMethod;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// `/api/v1/coordination/znodes`: lets operators read and change the tree that ZooKeeper clients
+/// use. ACLs do not apply to these requests.
+public final class ZnodeCalls {
+
+    private static final int DEFAULT_LIMIT = 100;
+    private static final int MAX_LIMIT = 10_000;
+    private static final int MAX_ACL_ENTRIES = 1_000;
+    private static final List<Acl> OPEN_ACL = List.of(new Acl(Acl.ALL, AclIdentity.ANYONE));
+    private static final List<AclIdentity> OPERATOR_IDENTITY = List.of(AclIdentity.SUPER);
+
+    /// The heap that a recursive delete needs per znode, in addition to two copies of its path.
+    private static final int DELETION_BYTES = 200;
+
+    private static final long MAX_DELETION_BYTES = Runtime.getRuntime().maxMemory() / 4;
+
+    public List<AdminRoute> routes(CoordinationRouteFactory factory) {
+        return List.of(
+                factory.route(HttpMethod.GET, "znodes", AdminPermission.READ, this::show),
+                factory.route(HttpMethod.PUT, "znodes", AdminPermission.CHANGE, this::put),
+                factory.route(HttpMethod.DELETE, "znodes", AdminPermission.CHANGE, this::delete));
+    }
+
+    /// Room for the largest znode in Base64, and the JSON around it.
+    public static int maxBodyBytes(Coordination coordination) {
+        return 2 * coordination.limits().requestBytes() + (1 << 20);
+    }
+
+    private static String parsePath(AdminRequest request) throws BadRequestException {
+        String path = request.query("path", ZnodePath.ROOT);
+        if (!ZnodePath.isValid(path)) {
+            throw new BadRequestException(
+                    "path", "path has an invalid value: '" + path + "'", "/name/name");
+        }
+        return path;
+    }
+
+    /// Shows a znode and one page of its children, sorted by name.
+    private void show(AdminRequest request, Coordination coordination) throws BadRequestException {
+        String path = parsePath(request);
+        String after = request.query("after", "");
+        int limit = request.query("limit", DEFAULT_LIMIT, MAX_LIMIT);
+        Znode node = coordination.tree().find(path);
+        if (node == null) {
+            respondNoNode(request, path);
+            return;
+        }
+        Map<String, Object> fields = toJson(path, node);
+        fields.put("watchers", coordination.watches().count(path));
+        fields.put("access", node.acl().entries().stream().map(ZnodeCalls::access).toList());
+        byte[] data = node.data();
+        String text = data == null ? null : decodeUtf8(data);
+        if (text != null) {
+            fields.put("text", text);
+        } else if (data != null) {
+            fields.put("base64", Base64.getEncoder().encodeToString(data));
+        }
+        List<Map<String, Object>> children = new ArrayList<>();
+        node.children()
+                .forEachAfter(
+                        after,
+                        limit,
+                        child -> children.add(toJson(ZnodePath.child(path, child.name()), child)));
+        fields.put("items", children);
+        request.respond(200, fields);
+    }
+
+    public static Map<String, Object> toJson(String path, Znode node) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("path", path);
+        fields.put("bytes", node.dataLength());
+        fields.put("children", node.children().size());
+        fields.put("version", node.version());
+        fields.put("createdMs", node.ctimeMs());
+        fields.put("changedMs", node.mtimeMs());
+        fields.put("czxid", node.czxid());
+        fields.put("mzxid", node.mzxid());
+        if (node.session() != 0) {
+            fields.put("session", "0x" + Long.toHexString(node.session()));
+        }
+        if (node.isContainer()) {
+            fields.put("container", true);
+        }
+        if (node.ttlMs() > 0) {
+            fields.put("ttlMs", node.ttlMs());
+        }
+        return fields;
+    }
+
+    public static Map<String, Object> access(Acl acl) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("permissions", acl.permissions());
+        fields.put("scheme", acl.identity().scheme());
+        fields.put("id", acl.identity().id());
+        return fields;
+    }
+
+    /// Returns `null` if the bytes are not valid UTF-8.
+    private static @Nullable String decodeUtf8(byte[] data) {
+        try {
+            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(data)).toString();
+        } catch (CharacterCodingException bytes) {
+            return null;
+        }
+    }
+
+    /// Creates a znode or sets its data. With `If-None-Match: *`, only creates.
+    private void put(AdminRequest request, Coordination coordination) throws BadRequestException {
+        String path = parsePath(request);
+        request.readBody(
+                maxBodyBytes(coordination),
+                body -> {
+                    byte[] data = parseData(body, coordination);
+                    int version = body.intValue("version", -1, Integer.MAX_VALUE, -1);
+                    boolean createParents = body.booleanValue("parents", false);
+                    List<Acl> acl = access(body);
+                    body.rejectUnknownFields();
+                    Znode existing = coordination.tree().find(path);
+                    List<ZnodeChange> changes = new ArrayList<>();
+                    if (existing != null && !request.isCreateOnly()) {
+                        changes.add(new ZnodeChange.SetData(path, data, version));
+                        if (!acl.isEmpty()) {
+                            changes.add(new ZnodeChange.SetAcl(path, acl, -1));
+                        }
+                    } else {
+                        if (createParents) {
+                            createMissingParents(coordination, path, changes);
+                        }
+                        changes.add(
+                                new ZnodeChange.Create(
+                                        path,
+                                        data,
+                                        acl.isEmpty() ? OPEN_ACL : acl,
+                                        CreateMode.PERSISTENT,
+                                        0));
+                    }
+                    write(request, coordination, path, changes);
+                });
+    }
+
+    /// Rejects data that ZooKeeper clients could not have written, and so may be unable to read.
+    public static byte @Nullable [] parseData(JsonRequestBody body, Coordination coordination)
+            throws BadRequestException {
+        byte[] data = parseData(body);
+        int max = coordination.limits().requestBytes();
+        if (data != null && data.length > max) {
+            throw new BadRequestException(
+                    "data",
+                    "the znode data is too large: %,d bytes".formatted(data.length),
+                    "%,d (coordination.max-request-bytes)".formatted(max));
+        }
+        return data;
+    }
+
+    private static byte @Nullable [] parseData(JsonRequestBody body) throws BadRequestException {
+        String text = body.string("text");
+        String base64 = body.string("base64");
+        if (base64 == null) {
+            return text == null ? null : text.getBytes(StandardCharsets.UTF_8);
+        }
+        try {
+            return Base64.getDecoder().decode(base64);
+        } catch (IllegalArgumentException malformed) {
+            throw new BadRequestException("base64", "field 'base64' is not valid Base64", "Base64");
+        }
+    }
+
+    /// Parses the ACL; empty if the body has none.
+    public static List<Acl> access(JsonRequestBody body) throws BadRequestException {
+        List<Acl> all = new ArrayList<>();
+        for (JsonRequestBody entry : body.objects("access", MAX_ACL_ENTRIES)) {
+            int permissions = entry.intValue("permissions", 0, Acl.ALL, Acl.ALL);
+            String scheme = entry.requiredString("scheme");
+            all.add(new Acl(permissions, new AclIdentity(scheme, entry.string("id", ""))));
+            entry.rejectUnknownFields();
+        }
+        return all;
+    }
+
+    private static void createMissingParents(
+            Coordination coordination, String path, List<ZnodeChange> changes) {
+        for (int end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) {
+            String parent = path.substring(0, end);
+            if (coordination.tree().find(parent) == null) {
+                changes.add(
+                        new ZnodeChange.Create(parent, null, OPEN_ACL, CreateMode.PERSISTENT, 0));
+            }
+        }
+    }
+
+    /// Deletes a znode. With `all=true`, atomically deletes its subtree too.
+    private void delete(AdminRequest request, Coordination coordination)
+            throws BadRequestException {
+        String path = parsePath(request);
+        List<ZnodeChange> changes = new ArrayList<>();
+        Znode root = coordination.tree().find(path);
+        if (request.query("all", "false").equals("true") && root != null) {
+            TreeCursor cursor = new TreeCursor(path, root);
+            long heapBytes = 0;
+            while (cursor.next() != null) {
+                String descendant = cursor.path();
+                heapBytes += DELETION_BYTES + 2L * descendant.length();
+                if (heapBytes > MAX_DELETION_BYTES) {
+                    request.respondError(
+                            409,
+                            "TOO_LARGE",
+                            "%s is too large to delete in one step with this heap: delete its subtrees first, or use a ZooKeeper client's deleteall"
+                                    .formatted(path),
+                            "%,d znodes".formatted(changes.size()));
+                    return;
+                }
+                changes.add(new ZnodeChange.Delete(descendant, -1));
+            }
+            Collections.reverse(changes);
+        }
+        if (changes.isEmpty()) {
+            changes.add(new ZnodeChange.Delete(path, -1));
+        }
+        write(request, coordination, path, changes);
+    }
+
+    private static void write(
+            AdminRequest request,
+            Coordination coordination,
+            String path,
+            List<ZnodeChange> changes) {
+        coordination.write(
+                0,
+                0,
+                OPERATOR_IDENTITY,
+                changes,
+                request.onLoop(
+                        outcome -> {
+                            AdminAuditLog.log(
+                                    request.principal(),
+                                    "%d changes at znode %s".formatted(changes.size(), path),
+                                    firstError(outcome) == null ? "done" : "rejected");
+                            respond(request, path, outcome);
+                        }));
+    }
+
+    private static @Nullable CoordinationError firstError(WriteOutcome outcome) {
+        for (ZnodeChangeResult result : outcome.results()) {
+            if (result instanceof ZnodeChangeResult.Failed(var error)
+                    && error != CoordinationError.ROLLED_BACK) {
+                return error;
+            }
+        }
+        return null;
+    }
+
+    private static void respond(AdminRequest request, String path, WriteOutcome outcome) {
+        CoordinationError error = firstError(outcome);
+        if (error == null) {
+            request.respond(200, Map.of("path", path, "changes", outcome.results().size()));
+            return;
+        }
+        switch (error) {
+            case NO_NODE -> respondNoNode(request, path);
+            case NODE_EXISTS ->
+                    request.respondError(409, error.name(), path + " already exists", "");
+            case BAD_VERSION ->
+                    request.respondError(
+                            409,
+                            error.name(),
+                            path + " was changed concurrently: its version does not match",
+                            "");
+            case NOT_EMPTY ->
+                    request.respondError(409, error.name(), path + " has children", "all=true");
+            case NO_CHILDREN_FOR_EPHEMERALS ->
+                    request.respondError(
+                            409,
+                            error.name(),
+                            "the parent is an ephemeral znode, which cannot have children",
+                            "");
+            case QUOTA_EXCEEDED ->
+                    request.respondError(409, error.name(), "the change would exceed a quota", "");
+            case TREE_FULL ->
+                    request.respondError(
+                            409,
+                            error.name(),
+                            "the znodes would exceed coordination.max-tree-bytes",
+                            "");
+            case BAD_ARGUMENTS, INVALID_ACL, NO_AUTH, ROLLED_BACK ->
+                    request.respondError(
+                            400,
+                            error.name(),
+                            path + " cannot be changed: invalid arguments or ACL",
+                            "");
+            case SESSION_EXPIRED, SESSION_MOVED, UNAVAILABLE ->
+                    request.respondError(
+                            503,
+                            error.name(),
+                            "the node is temporarily unavailable for writes",
+                            "");
+            case UNKNOWN ->
+                    request.respondError(
+                            503,
+                            error.name(),
+                            "the outcome is unknown: the change may have been applied",
+                            "");
+        }
+    }
+
+    private static void respondNoNode(AdminRequest request, String path) {
+        request.respondError(
+                404,
+                "NO_NODE",
+                "znode " + path + " or its parent does not exist",
+                "parents=true, to create missing parents");
+    }
+}

@@ -1,0 +1,180 @@
+package io.mainstay.head.http.coordination;
+
+import io.mainstay.coordination.api.Coordination;
+import io.mainstay.coordination.api.ImportOutcome;
+import io.mainstay.coordination.api.ImportedZnode;
+import io.mainstay.coordination.tree.TreeCursor;
+import io.mainstay.coordination.tree.Znode;
+import io.mainstay.coordination.tree.ZnodePath;
+import io.mainstay.head.http.router.AdminAuditLog;
+import io.mainstay.head.http.router.AdminPermission;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.JsonRequestBody;
+import io.vertx.core.http.HttpMethod;
+
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/// `/api/v1/coordination/znodes/import` and `/export`: transfers znodes in bulk, with their full
+/// stats.
+///
+/// Both use the same JSON format for a znode. Paths are sent in the body, because they may be too
+/// long for a URL.
+public final class ZnodeTransferCalls {
+
+    private static final int MAX_ZNODES = 1_000;
+    private static final int PAGE_BYTES = 1 << 20;
+
+    /// Leaves room for session ids, which are derived from the zxid.
+    private static final long MAX_ZXID = 1L << 62;
+
+    public List<AdminRoute> routes(CoordinationRouteFactory factory) {
+        return List.of(
+                factory.route(
+                        HttpMethod.POST,
+                        "znodes/import",
+                        AdminPermission.CHANGE,
+                        this::importBatch),
+                factory.route(
+                        HttpMethod.POST, "znodes/export", AdminPermission.READ, this::export));
+    }
+
+    private void importBatch(AdminRequest request, Coordination coordination) {
+        request.readBody(
+                ZnodeCalls.maxBodyBytes(coordination),
+                body -> {
+                    long zxid = body.longValue("zxid", 0, MAX_ZXID);
+                    List<ImportedZnode> znodes = new ArrayList<>();
+                    for (JsonRequestBody znode : body.objects("items", MAX_ZNODES)) {
+                        znodes.add(parseZnode(znode, coordination));
+                    }
+                    body.rejectUnknownFields();
+                    coordination.importZnodes(
+                            zxid,
+                            znodes,
+                            request.onLoop(outcome -> respond(request, znodes.size(), outcome)));
+                });
+    }
+
+    private static ImportedZnode parseZnode(JsonRequestBody znode, Coordination coordination)
+            throws BadRequestException {
+        long ttlMs = znode.longValue("ttlMs", 0, Znode.MAX_TTL_MS);
+        boolean container = znode.booleanValue("container", false);
+        if (container && ttlMs > 0) {
+            throw new BadRequestException(
+                    "ttlMs", "a container znode cannot have ttlMs", "either container or ttlMs");
+        }
+        ImportedZnode imported =
+                new ImportedZnode(
+                        znode.requiredString("path"),
+                        ZnodeCalls.parseData(znode, coordination),
+                        ZnodeCalls.access(znode),
+                        container ? Znode.CONTAINER : -ttlMs,
+                        new Znode.Stamps(
+                                znode.longValue("czxid", 0, MAX_ZXID),
+                                znode.longValue("mzxid", 0, MAX_ZXID),
+                                znode.longValue("pzxid", 0, MAX_ZXID),
+                                znode.longValue("createdMs", 0, Long.MAX_VALUE),
+                                znode.longValue("changedMs", 0, Long.MAX_VALUE)),
+                        new Znode.Versions(
+                                counter(znode, "version"),
+                                counter(znode, "aclVersion"),
+                                counter(znode, "childrenCreated")));
+        znode.rejectUnknownFields();
+        return imported;
+    }
+
+    private static int counter(JsonRequestBody znode, String name) throws BadRequestException {
+        return znode.intValue(name, Integer.MIN_VALUE, Integer.MAX_VALUE, 0);
+    }
+
+    private static void respond(AdminRequest request, int count, ImportOutcome outcome) {
+        AdminAuditLog.log(
+                request.principal(),
+                "import of %d znodes".formatted(count),
+                outcome instanceof ImportOutcome.Imported ? "done" : "rejected");
+        switch (outcome) {
+            case ImportOutcome.Imported(long zxid) ->
+                    request.respond(200, Map.of("imported", count, "zxid", zxid));
+            case ImportOutcome.Rejected(String reason) ->
+                    request.respondError(409, "REJECTED", reason, "");
+            case ImportOutcome.Unavailable(String reason) ->
+                    request.respondError(503, "UNAVAILABLE", reason, "");
+        }
+    }
+
+    /// Responds with one page of a subtree, read linearizably. An empty page is the end.
+    private void export(AdminRequest request, Coordination coordination) {
+        request.readBody(
+                ZnodeCalls.maxBodyBytes(coordination),
+                body -> {
+                    String path = body.string("path", ZnodePath.ROOT);
+                    String after = body.string("after", "");
+                    body.rejectUnknownFields();
+                    if (!ZnodePath.isValid(path)) {
+                        throw new BadRequestException(
+                                "path", "path has an invalid value: '" + path + "'", "/name/name");
+                    }
+                    boolean within =
+                            after.equals(path) || after.startsWith(ZnodePath.child(path, ""));
+                    if (!after.isEmpty() && !(within && ZnodePath.isValid(after))) {
+                        throw new BadRequestException(
+                                "after",
+                                "after has an invalid value: '" + after + "'",
+                                "the value of 'path', or a path below it");
+                    }
+                    Consumer<Runnable> onLoop = request.onLoop(Runnable::run);
+                    coordination.sync(
+                            () ->
+                                    onLoop.accept(
+                                            () ->
+                                                    request.respond(
+                                                            200, page(coordination, path, after))),
+                            reason ->
+                                    onLoop.accept(
+                                            () ->
+                                                    request.respondError(
+                                                            503, "UNAVAILABLE", reason, "")));
+                });
+    }
+
+    private static Map<String, Object> page(Coordination coordination, String path, String after) {
+        List<Map<String, Object>> items = new ArrayList<>();
+        Znode root = coordination.tree().find(path);
+        if (root != null) {
+            TreeCursor cursor =
+                    after.isEmpty()
+                            ? new TreeCursor(path, root)
+                            : TreeCursor.after(path, root, after);
+            long bytes = 0;
+            for (Znode node = cursor.next();
+                    node != null && items.size() < MAX_ZNODES && bytes < PAGE_BYTES;
+                    node = cursor.next()) {
+                String currentPath = cursor.path();
+                items.add(toJson(currentPath, node));
+                bytes += (long) currentPath.length() + node.dataLength();
+            }
+        }
+        return Map.of("items", items, "maxRequestBytes", coordination.limits().requestBytes());
+    }
+
+    private static Map<String, Object> toJson(String path, Znode node) {
+        Map<String, Object> fields = new LinkedHashMap<>(ZnodeCalls.toJson(path, node));
+        fields.keySet().removeAll(List.of("bytes", "children"));
+        fields.put("pzxid", node.pzxid());
+        fields.put("aclVersion", node.aclVersion());
+        fields.put("childrenCreated", node.createdChildren());
+        fields.put("access", node.acl().entries().stream().map(ZnodeCalls::access).toList());
+        byte[] data = node.data();
+        if (data != null) {
+            fields.put("base64", Base64.getEncoder().encodeToString(data));
+        }
+        return fields;
+    }
+}

@@ -1,0 +1,70 @@
+package io.mainstay.head.http.coordination;
+
+import io.mainstay.head.base.ZooKeeperAdminCommands;
+import io.mainstay.head.http.router.AdminPermission;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.AdminRoute;
+import io.vertx.core.http.HttpMethod;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/// `/commands`: serves the ZooKeeper AdminServer commands that monitoring tools use.
+public final class ZooKeeperAdminServerCalls {
+
+    /// The four-letter words that the ZooKeeper port serves without authentication even if it is
+    /// closed, and their long names. They reveal no addresses, paths or sessions.
+    private static final Set<String> PROBES =
+            Set.of("ruok", "isro", "is_read_only", "srvr", "server_stats", "mntr", "monitor");
+
+    private final Supplier<@Nullable ZooKeeperAdminCommands> commands;
+
+    /// @param commands supplies `null` if this node has no ZooKeeper listener
+    public ZooKeeperAdminServerCalls(Supplier<@Nullable ZooKeeperAdminCommands> commands) {
+        this.commands = commands;
+    }
+
+    /// Returns whether the path is a command that needs no user on an open port.
+    ///
+    /// @param segments the decoded segments of the request path
+    public static boolean isProbe(List<String> segments) {
+        return segments.size() == 2
+                && segments.getFirst().equals("commands")
+                && PROBES.contains(segments.getLast());
+    }
+
+    public List<AdminRoute> routes() {
+        return List.of(
+                new AdminRoute(HttpMethod.GET, "/commands", AdminPermission.READ, this::list),
+                new AdminRoute(
+                        HttpMethod.GET,
+                        "/commands/{command}",
+                        AdminPermission.READ,
+                        this::execute));
+    }
+
+    private void list(AdminRequest request) {
+        ZooKeeperAdminCommands service = commands.get();
+        request.respond(200, Map.of("commands", service == null ? List.of() : service.names()));
+    }
+
+    /// Runs a command. Results and errors use ZooKeeper's format.
+    private void execute(AdminRequest request) {
+        String name = request.pathParam(0);
+        ZooKeeperAdminCommands service = commands.get();
+        Map<String, @Nullable Object> response = service == null ? null : service.execute(name);
+        if (response == null) {
+            response = new LinkedHashMap<>();
+            response.put("command", name);
+            response.put("error", "Unknown command: " + name);
+            request.respond(404, response);
+        } else {
+            request.respond(response.get("error") == null ? 200 : 503, response);
+        }
+    }
+}

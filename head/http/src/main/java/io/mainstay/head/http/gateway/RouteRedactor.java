@@ -1,0 +1,74 @@
+package io.mainstay.head.http.gateway;
+
+import io.mainstay.gateway.plan.Clause;
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.http.router.AdminPermission;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/// Redacts the values that gateway filters add to upstream requests, such as API keys. Users who
+/// can only read routes see just the header and parameter names.
+enum RouteRedactor {
+    /// Redacts nothing.
+    NONE,
+    VALUES;
+
+    private static final Set<String> SENSITIVE_FILTERS =
+            Set.of(
+                    "AddRequestHeader",
+                    "AddRequestHeadersIfNotPresent",
+                    "AddRequestParameter",
+                    "RewriteRequestHeader",
+                    "RewriteRequestParameter",
+                    "SetRequestBodyField",
+                    "SetRequestHeader");
+
+    private static final String MASK = "***";
+    private static final Pattern HEADER = Pattern.compile("^([+-] [^ :]+: ).*", Pattern.DOTALL);
+    private static final Pattern QUERY = Pattern.compile("\\?.*", Pattern.DOTALL);
+
+    static RouteRedactor of(ClientPrincipal principal) {
+        return AdminPermission.CHANGE.isGrantedTo(principal.role()) ? NONE : VALUES;
+    }
+
+    /// Formats a filter, with sensitive values redacted.
+    String redactFilter(Clause filter) {
+        if (this == NONE || !SENSITIVE_FILTERS.contains(filter.name())) {
+            return filter.text();
+        }
+        LinkedHashMap<String, String> args = new LinkedHashMap<>();
+        filter.args()
+                .forEach(
+                        (key, value) -> {
+                            boolean isName =
+                                    Clause.isPositional(key)
+                                            ? args.isEmpty() && value.indexOf(':') < 0
+                                            : key.equalsIgnoreCase("name");
+                            args.put(key, isName ? value : MASK);
+                        });
+        return new Clause(filter.name(), args).text();
+    }
+
+    /// Redacts a filter that is already formatted.
+    String redactFilter(String text) {
+        return this == NONE ? text : redactFilter(Clause.of(text));
+    }
+
+    /// Redacts a filter's changes to a request, given as lines that start with `+` or `-`.
+    List<String> redactChanges(List<String> lines) {
+        return this == NONE
+                ? lines
+                : lines.stream()
+                        .map(line -> HEADER.matcher(line).replaceFirst("$1" + MASK))
+                        .map(this::redactQuery)
+                        .toList();
+    }
+
+    /// Redacts the query of a URL or request line, because a filter may have added it.
+    String redactQuery(String text) {
+        return this == NONE ? text : QUERY.matcher(text).replaceFirst("?" + MASK);
+    }
+}

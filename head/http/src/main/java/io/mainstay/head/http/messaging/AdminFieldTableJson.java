@@ -1,0 +1,101 @@
+package io.mainstay.head.http.messaging;
+
+import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.messaging.message.FieldTable;
+import io.mainstay.messaging.message.FieldValue;
+
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Converts messaging field tables to and from JSON objects. JSON integers become 64-bit integers,
+/// and fractions become doubles.
+final class AdminFieldTableJson {
+
+    private static final int MAX_NAME_BYTES = 255;
+    private static final int MAX_DEPTH = 32;
+
+    private AdminFieldTableJson() {}
+
+    static Map<String, @Nullable Object> toJson(FieldTable table) {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        table.values().forEach((name, value) -> fields.put(name, toJson(value)));
+        return fields;
+    }
+
+    private static @Nullable Object toJson(Object value) {
+        return switch (value) {
+            case FieldTable table -> toJson(table);
+            case List<?> list -> {
+                List<@Nullable Object> items = new ArrayList<>();
+                for (Object item : list) {
+                    items.add(toJson(item));
+                }
+                yield items;
+            }
+            case FieldValue.UnsignedByte(int number) -> number;
+            case FieldValue.UnsignedShort(int number) -> number;
+            case FieldValue.UnsignedInt(long number) -> number;
+            case FieldValue.Timestamp(long seconds) -> seconds;
+            case FieldValue.Bytes(byte[] bytes) -> Base64.getEncoder().encodeToString(bytes);
+            case FieldValue.Void nothing -> null;
+            default -> value;
+        };
+    }
+
+    static FieldTable fromJson(ObjectNode object) throws BadRequestException {
+        return fromJson(object, 1);
+    }
+
+    private static FieldTable fromJson(ObjectNode object, int depth) throws BadRequestException {
+        Map<String, Object> values = new LinkedHashMap<>();
+        for (Map.Entry<String, JsonNode> field : object.properties()) {
+            String name = field.getKey();
+            if (name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES) {
+                throw new BadRequestException(
+                        "name", "a field name is too long", MAX_NAME_BYTES + " bytes");
+            }
+            values.put(name, parseValue(name, field.getValue(), depth));
+        }
+        return new FieldTable(values);
+    }
+
+    private static Object parseValue(String name, JsonNode value, int depth)
+            throws BadRequestException {
+        if (depth > MAX_DEPTH) {
+            throw new BadRequestException(
+                    "depth", name + " is nested too deeply", "at most " + MAX_DEPTH + " levels");
+        }
+        return switch (value.getNodeType()) {
+            case STRING -> value.stringValue();
+            case BOOLEAN -> value.booleanValue();
+            case NUMBER -> {
+                if (value.isIntegralNumber() && !value.canConvertToLong()) {
+                    throw new BadRequestException(
+                            "number", name + " is too large", "a 64-bit integer");
+                }
+                yield value.isIntegralNumber() ? (Object) value.longValue() : value.doubleValue();
+            }
+            case OBJECT -> fromJson((ObjectNode) value, depth + 1);
+            case ARRAY -> {
+                List<Object> items = new ArrayList<>();
+                for (JsonNode item : value) {
+                    items.add(parseValue(name, item, depth + 1));
+                }
+                yield List.copyOf(items);
+            }
+            case NULL -> FieldValue.Void.VOID;
+            case BINARY, MISSING, POJO ->
+                    throw new BadRequestException(
+                            name, name + " has an unsupported type", "a JSON value");
+        };
+    }
+}

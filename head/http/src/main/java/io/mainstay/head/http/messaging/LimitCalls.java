@@ -1,0 +1,195 @@
+package io.mainstay.head.http.messaging;
+
+import io.mainstay.access.api.AccessControl;
+import io.mainstay.head.http.router.AdminPermission;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.TopologyChange;
+import io.mainstay.messaging.api.UserLimit;
+import io.mainstay.messaging.api.VhostLimit;
+import io.mainstay.messaging.api.VhostView;
+import io.vertx.core.http.HttpMethod;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongFunction;
+
+/// Manages virtual host and user limits under `/api/v1/messaging`, using RabbitMQ's limit names.
+/// Only limits that are set are listed; deleting a limit removes it.
+public final class LimitCalls {
+
+    private static final String VHOST_LIMITS = "/api/v1/messaging/vhost-limits";
+    private static final String VHOST_LIMIT = VHOST_LIMITS + "/{vhost}/{limit}";
+    private static final String USER_LIMITS = "/api/v1/messaging/user-limits";
+    private static final String USER_LIMIT = USER_LIMITS + "/{user}/{limit}";
+
+    private final AccessControl access;
+
+    public LimitCalls(AccessControl access) {
+        this.access = access;
+    }
+
+    public List<AdminRoute> routes(MessagingCallSupport support) {
+        return List.of(
+                support.route(
+                        HttpMethod.GET,
+                        VHOST_LIMITS,
+                        AdminPermission.READ,
+                        LimitCalls::listVhostLimits),
+                support.route(
+                        HttpMethod.PUT,
+                        VHOST_LIMIT,
+                        AdminPermission.ADMINISTER,
+                        LimitCalls::putVhostLimit),
+                support.route(
+                        HttpMethod.DELETE,
+                        VHOST_LIMIT,
+                        AdminPermission.ADMINISTER,
+                        LimitCalls::deleteVhostLimit),
+                support.route(
+                        HttpMethod.GET,
+                        USER_LIMITS,
+                        AdminPermission.ADMINISTER,
+                        LimitCalls::listUserLimits),
+                support.route(
+                        HttpMethod.PUT, USER_LIMIT, AdminPermission.ADMINISTER, this::putUserLimit),
+                support.route(
+                        HttpMethod.DELETE,
+                        USER_LIMIT,
+                        AdminPermission.ADMINISTER,
+                        LimitCalls::deleteUserLimit));
+    }
+
+    private static void listVhostLimits(AdminRequest request, Messaging messaging) {
+        List<Map<String, @Nullable Object>> items = new ArrayList<>();
+        for (VhostView vhost : messaging.topology().view().vhosts()) {
+            vhost.limits()
+                    .forEach(
+                            (limit, max) ->
+                                    items.add(item("vhost", vhost.name(), limit.key(), max)));
+        }
+        TopologyCalls.respondItems(request, items);
+    }
+
+    private static void listUserLimits(AdminRequest request, Messaging messaging) {
+        List<Map<String, @Nullable Object>> items = new ArrayList<>();
+        messaging
+                .topology()
+                .view()
+                .userLimits()
+                .forEach(
+                        (user, limits) ->
+                                limits.forEach(
+                                        (limit, max) ->
+                                                items.add(item("user", user, limit.key(), max))));
+        TopologyCalls.respondItems(request, items);
+    }
+
+    private static Map<String, @Nullable Object> item(
+            String kind, String owner, String limit, long max) {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        fields.put(kind, owner);
+        fields.put("limit", limit);
+        // A negative value was set through RabbitMQ's API, where it means unlimited.
+        fields.put("most", max);
+        return fields;
+    }
+
+    private static void putVhostLimit(AdminRequest request, Messaging messaging)
+            throws BadRequestException {
+        String vhost = request.pathParam(0);
+        VhostLimit limit = parseVhostLimit(request);
+        put(
+                request,
+                messaging,
+                max -> new TopologyChange.PutVhostLimit(vhost, limit, max),
+                "limit %s of virtual host %s".formatted(limit.key(), vhost));
+    }
+
+    private void putUserLimit(AdminRequest request, Messaging messaging)
+            throws BadRequestException {
+        String user = request.pathParam(0);
+        UserLimit limit = parseUserLimit(request);
+        if (!MessagingCallSupport.requireUser(request, access, user)) {
+            return;
+        }
+        put(
+                request,
+                messaging,
+                max -> new TopologyChange.PutUserLimit(user, limit, max),
+                "limit %s of user %s".formatted(limit.key(), user));
+    }
+
+    private static void put(
+            AdminRequest request,
+            Messaging messaging,
+            LongFunction<TopologyChange> change,
+            String description) {
+        request.readBody(
+                MessagingCallSupport.BODY_BYTES,
+                body -> {
+                    int max = body.intValue("most", 0, Integer.MAX_VALUE, -1);
+                    body.rejectUnknownFields();
+                    if (max < 0) {
+                        throw new BadRequestException(
+                                "most", "field 'most' is missing", "0 or more");
+                    }
+                    MessagingCallSupport.change(
+                            request, messaging, change.apply(max), description + " = " + max);
+                });
+    }
+
+    private static void deleteVhostLimit(AdminRequest request, Messaging messaging)
+            throws BadRequestException {
+        String vhost = request.pathParam(0);
+        VhostLimit limit = parseVhostLimit(request);
+        MessagingCallSupport.remove(
+                request,
+                messaging,
+                new TopologyChange.DeleteVhostLimit(vhost, limit),
+                "limit %s of virtual host %s".formatted(limit.key(), vhost),
+                "virtual host %s has no limit %s".formatted(vhost, limit.key()));
+    }
+
+    private static void deleteUserLimit(AdminRequest request, Messaging messaging)
+            throws BadRequestException {
+        String user = request.pathParam(0);
+        UserLimit limit = parseUserLimit(request);
+        MessagingCallSupport.remove(
+                request,
+                messaging,
+                new TopologyChange.DeleteUserLimit(user, limit),
+                "limit %s of user %s".formatted(limit.key(), user),
+                "user %s has no limit %s".formatted(user, limit.key()));
+    }
+
+    private static VhostLimit parseVhostLimit(AdminRequest request) throws BadRequestException {
+        VhostLimit limit = VhostLimit.of(request.pathParam(1));
+        if (limit == null) {
+            throw unknownLimit(
+                    request, Arrays.stream(VhostLimit.values()).map(VhostLimit::key).toList());
+        }
+        return limit;
+    }
+
+    private static UserLimit parseUserLimit(AdminRequest request) throws BadRequestException {
+        UserLimit limit = UserLimit.of(request.pathParam(1));
+        if (limit == null) {
+            throw unknownLimit(
+                    request, Arrays.stream(UserLimit.values()).map(UserLimit::key).toList());
+        }
+        return limit;
+    }
+
+    private static BadRequestException unknownLimit(AdminRequest request, List<String> names) {
+        return new BadRequestException(
+                "limit", "unknown limit '" + request.pathParam(1) + "'", String.join(", ", names));
+    }
+}

@@ -1,0 +1,101 @@
+package io.mainstay.head.http.messaging;
+
+import io.mainstay.head.http.router.AdminAuditLog;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.api.QueueSession;
+import io.mainstay.messaging.api.QueueSession.GetOutcome;
+import io.mainstay.messaging.api.QueueSession.Settlement;
+import io.mainstay.messaging.api.QueueView;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// Removes messages from a queue and returns them. Fetches them one by one, and acks them once the
+/// response is complete. One instance serves one request, on one event loop.
+final class MessageDequeuer {
+
+    static final int MAX_COUNT = 1_000;
+
+    /// Max body bytes in one response. At this limit the response has fewer messages than
+    /// requested.
+    private static final long MAX_RESPONSE_BYTES = 16L << 20;
+
+    /// Queues of the `tail` command. They hold copies and are polled several times a second, so
+    /// they are not audited.
+    private static final String TAIL_QUEUE_PREFIX = "mainstay.tail.";
+
+    private final AdminRequest request;
+    private final QueueSession session;
+    private final QueueView queue;
+    private final int count;
+    private final List<Long> unacked = new ArrayList<>();
+    private final List<Map<String, @Nullable Object>> items = new ArrayList<>();
+    private long responseBytes;
+
+    private MessageDequeuer(
+            AdminRequest request, QueueSession session, QueueView queue, int count) {
+        this.request = request;
+        this.session = session;
+        this.queue = queue;
+        this.count = count;
+    }
+
+    static void start(AdminRequest request, QueueSession session, QueueView queue, int count) {
+        new MessageDequeuer(request, session, queue, count).fetchNext();
+    }
+
+    private void fetchNext() {
+        if (items.size() == count || responseBytes >= MAX_RESPONSE_BYTES) {
+            finish();
+        } else {
+            session.get(queue, false, this::onFetched);
+        }
+    }
+
+    private void onFetched(GetOutcome outcome) {
+        switch (outcome) {
+            case GetOutcome.Fetched(Delivery delivery, long readyLeft) -> {
+                unacked.add(delivery.sequence());
+                addToResponse(delivery);
+                fetchNext();
+            }
+            case GetOutcome.Empty empty -> finish();
+            case GetOutcome.Failed(var reason, String message) -> {
+                session.close();
+                if (queue.type() == QueueView.Type.STREAM) {
+                    request.respondError(
+                            409,
+                            reason.name(),
+                            "cannot remove messages from stream '%s': it retains them for all consumers"
+                                    .formatted(queue.name()),
+                            "peek");
+                } else {
+                    MessagingCallSupport.respondRejected(request, reason, message);
+                }
+            }
+        }
+    }
+
+    private void addToResponse(Delivery delivery) {
+        responseBytes += delivery.message().bodyBytes();
+        items.add(MessageJson.of(delivery, Integer.MAX_VALUE));
+    }
+
+    private void finish() {
+        for (long sequence : unacked) {
+            session.settleFetched(queue, sequence, Settlement.ACK);
+        }
+        session.close();
+        if (!items.isEmpty() && !queue.name().startsWith(TAIL_QUEUE_PREFIX)) {
+            AdminAuditLog.log(
+                    request.principal(),
+                    "dequeue from queue " + queue.name(),
+                    "done, " + items.size() + " messages");
+        }
+        request.respond(200, Map.of("items", items));
+    }
+}

@@ -1,0 +1,225 @@
+package io.mainstay.head.http.messaging;
+
+import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.AccessLimits;
+import io.mainstay.head.http.router.AdminAuditLog;
+import io.mainstay.head.http.router.AdminPermission;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.QueueSession;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopologyChange;
+import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.api.VhostView;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpMethod;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/// Shared helpers for the messaging routes: checks that messaging is available, resolves the
+/// virtual host and queue, and maps outcomes to responses.
+///
+/// @param messaging `null` if this node serves no messaging
+public record MessagingCallSupport(@Nullable Messaging messaging) {
+
+    public static final int BODY_BYTES = 256 << 10;
+
+    private static final String DEFAULT_VHOST = "/";
+    private static final Pattern ERLANG_BINARY = Pattern.compile("<<\"([^\"]*)\">>");
+
+    /// Handles a request once messaging is known to be available.
+    public interface MessagingHandler {
+        void run(AdminRequest request, Messaging messaging) throws BadRequestException;
+    }
+
+    /// Handles a request for the virtual host named in the query.
+    public interface VhostHandler {
+        void run(AdminRequest request, Messaging messaging, VhostView vhost)
+                throws BadRequestException;
+    }
+
+    public AdminRoute route(
+            HttpMethod method, String path, AdminPermission permission, MessagingHandler handler) {
+        return new AdminRoute(
+                method,
+                path,
+                permission,
+                request -> {
+                    if (messaging == null) {
+                        request.respondError(
+                                503, "messaging", "messaging is not available on this node", "");
+                    } else {
+                        handler.run(request, messaging);
+                    }
+                });
+    }
+
+    public AdminRoute vhostRoute(
+            HttpMethod method, String path, AdminPermission permission, VhostHandler handler) {
+        return route(
+                method,
+                path,
+                permission,
+                (request, service) -> {
+                    String name = vhostName(request);
+                    VhostView vhost = service.topology().view().vhost(name);
+                    if (vhost == null) {
+                        request.respondError(
+                                404, "no-vhost", "virtual host not found: '" + name + "'", "");
+                    } else {
+                        handler.run(request, service, vhost);
+                    }
+                });
+    }
+
+    public static String vhostName(AdminRequest request) throws BadRequestException {
+        return request.query("vhost", DEFAULT_VHOST);
+    }
+
+    public static boolean queryFlag(AdminRequest request, String name) throws BadRequestException {
+        return request.query(name, "false").equals("true");
+    }
+
+    /// Returns the queue named in the path. Sends an error and returns `null` if it does not exist
+    /// or is exclusive.
+    public static @Nullable QueueView findNonExclusiveQueue(AdminRequest request, VhostView vhost) {
+        return findNonExclusiveQueue(request, vhost, request.pathParam(0));
+    }
+
+    public static @Nullable QueueView findNonExclusiveQueue(
+            AdminRequest request, VhostView vhost, String name) {
+        QueueView queue = findQueue(request, vhost, name);
+        if (queue != null && queue.isExclusive()) {
+            request.respondError(
+                    409,
+                    "locked",
+                    "queue '" + queue.name() + "' is exclusive to another connection",
+                    "");
+            return null;
+        }
+        return queue;
+    }
+
+    /// Returns the queue named in the path, even if it is exclusive. Sends an error and returns
+    /// `null` if it does not exist.
+    public static @Nullable QueueView findQueue(AdminRequest request, VhostView vhost) {
+        return findQueue(request, vhost, request.pathParam(0));
+    }
+
+    private static @Nullable QueueView findQueue(
+            AdminRequest request, VhostView vhost, String name) {
+        QueueView queue = vhost.queue(name);
+        if (queue == null) {
+            request.respondError(
+                    404,
+                    "no-queue",
+                    "queue '%s' not found in virtual host '%s'".formatted(name, vhost.name()),
+                    "");
+        }
+        return queue;
+    }
+
+    public static QueueSession openSession(AdminRequest request, Messaging messaging) {
+        Context loop = Vertx.currentContext();
+        return messaging.openSession(
+                task -> loop.runOnContext(ignored -> task.run()),
+                "admin API of " + request.principal().displayName());
+    }
+
+    public static void change(
+            AdminRequest request, Messaging messaging, TopologyChange change, String description) {
+        change(request, messaging, change, description, "");
+    }
+
+    /// Like [#change], but responds with 404 and `notFoundMessage` if there was nothing to remove.
+    public static void remove(
+            AdminRequest request,
+            Messaging messaging,
+            TopologyChange change,
+            String description,
+            String notFoundMessage) {
+        change(request, messaging, change, "removal of " + description, notFoundMessage);
+    }
+
+    private static void change(
+            AdminRequest request,
+            Messaging messaging,
+            TopologyChange change,
+            String description,
+            String notFoundMessage) {
+        var response =
+                request.<TopologyOutcome>onLoop(
+                        outcome -> {
+                            switch (outcome) {
+                                case TopologyOutcome.Done done -> {
+                                    if (done.changed() || notFoundMessage.isEmpty()) {
+                                        request.respond(200, Map.of("changed", done.changed()));
+                                    } else {
+                                        request.respondError(404, "NOT_FOUND", notFoundMessage, "");
+                                    }
+                                }
+                                case TopologyOutcome.Rejected(var reason, String message) ->
+                                        respondRejected(request, reason, message);
+                                case TopologyOutcome.Unknown(String message) ->
+                                        request.respondError(
+                                                503,
+                                                "UNKNOWN",
+                                                message,
+                                                "a retry of the same request");
+                            }
+                        });
+        messaging
+                .topology()
+                .change(change)
+                .thenAccept(
+                        outcome -> {
+                            AdminAuditLog.log(
+                                    request.principal(), description, auditOutcome(outcome));
+                            response.accept(outcome);
+                        });
+    }
+
+    /// Rewrites Erlang's `<<"text">>` quoting, which some of the RabbitMQ-compatible messages use,
+    /// as `'text'`.
+    private static String stripErlangQuotes(String message) {
+        return ERLANG_BINARY.matcher(message).replaceAll("'$1'");
+    }
+
+    private static String auditOutcome(TopologyOutcome outcome) {
+        return switch (outcome) {
+            case TopologyOutcome.Done done -> done.changed() ? "done" : "nothing to do";
+            case TopologyOutcome.Rejected(var reason, String message) -> "rejected: " + message;
+            case TopologyOutcome.Unknown(String message) -> "unknown: " + message;
+        };
+    }
+
+    /// Returns whether the user exists, or is `guest` on a node without users. Otherwise responds
+    /// with 404.
+    public static boolean requireUser(AdminRequest request, AccessControl access, String user) {
+        boolean guest = !access.isAuthRequired() && user.equals(AccessLimits.GUEST);
+        if (guest || access.user(user).isPresent()) {
+            return true;
+        }
+        request.respondError(404, "no-user", "user not found: " + user, "");
+        return false;
+    }
+
+    public static void respondRejected(
+            AdminRequest request, TopologyOutcome.Reason reason, String message) {
+        int status =
+                switch (reason) {
+                    case NOT_FOUND -> 404;
+                    case PRECONDITION_FAILED, RESOURCE_LOCKED -> 409;
+                    case ACCESS_REFUSED -> 403;
+                    case COMMAND_INVALID -> 400;
+                    case INACCESSIBLE, UNAVAILABLE -> 503;
+                };
+        request.respondError(status, reason.name(), stripErlangQuotes(message), "");
+    }
+}

@@ -1,0 +1,452 @@
+package io.mainstay.head.http.messaging;
+
+import io.mainstay.access.api.AccessControl;
+import io.mainstay.head.http.router.AdminPermission;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.JsonRequestBody;
+import io.mainstay.head.http.router.ListPager;
+import io.mainstay.messaging.api.BindingView;
+import io.mainstay.messaging.api.ExchangeView;
+import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.PolicyView;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopologyChange;
+import io.mainstay.messaging.api.TopologyView.PermissionView;
+import io.mainstay.messaging.api.VhostProfile;
+import io.mainstay.messaging.api.VhostView;
+import io.vertx.core.http.HttpMethod;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/// Manages virtual hosts, exchanges, bindings, policies and permissions under `/api/v1/messaging`.
+public final class TopologyCalls {
+
+    private static final String BASE = "/api/v1/messaging/";
+
+    private static final ListPager<ExchangeView> EXCHANGES =
+            new ListPager<>(
+                    ExchangeView::name,
+                    Map.of(
+                            "name",
+                            Comparator.comparing(ExchangeView::name),
+                            "type",
+                            Comparator.comparing(ExchangeView::type)),
+                    TopologyCalls::toJson);
+
+    private static final ListPager<BindingView> BINDINGS =
+            new ListPager<>(
+                    binding ->
+                            binding.source()
+                                    + " "
+                                    + binding.routingKey()
+                                    + " "
+                                    + binding.destination(),
+                    Map.of(
+                            "source",
+                            Comparator.comparing(BindingView::source),
+                            "destination",
+                            Comparator.comparing(BindingView::destination)),
+                    TopologyCalls::toJson);
+
+    private TopologyCalls() {}
+
+    public static List<AdminRoute> routes(MessagingCallSupport support, AccessControl access) {
+        String vhost = BASE + "vhosts/{vhost}";
+        String exchange = BASE + "exchanges/{exchange}";
+        String policy = BASE + "policies/{policy}";
+        String permission = BASE + "permissions/{user}";
+        List<AdminRoute> routes = new ArrayList<>();
+        routes.add(
+                support.route(
+                        HttpMethod.GET,
+                        BASE + "vhosts",
+                        AdminPermission.READ,
+                        (request, messaging) ->
+                                respondItems(
+                                        request,
+                                        messaging.topology().view().vhosts().stream()
+                                                .map(TopologyCalls::toJson)
+                                                .toList())));
+        routes.add(
+                support.route(
+                        HttpMethod.PUT,
+                        vhost,
+                        AdminPermission.CHANGE,
+                        (request, messaging) ->
+                                request.readBody(
+                                        MessagingCallSupport.BODY_BYTES,
+                                        body -> {
+                                            String description = body.string("description", "");
+                                            String type = body.string("defaultQueueType");
+                                            body.rejectUnknownFields();
+                                            putVhost(request, messaging, description, type);
+                                        })));
+        routes.add(
+                support.route(
+                        HttpMethod.DELETE,
+                        vhost,
+                        AdminPermission.CHANGE,
+                        (request, messaging) ->
+                                MessagingCallSupport.remove(
+                                        request,
+                                        messaging,
+                                        new TopologyChange.DeleteVhost(request.pathParam(0)),
+                                        "virtual host " + request.pathParam(0),
+                                        "virtual host not found: '" + request.pathParam(0) + "'")));
+        routes.add(
+                support.vhostRoute(
+                        HttpMethod.GET,
+                        BASE + "exchanges",
+                        AdminPermission.READ,
+                        (request, messaging, vhostView) ->
+                                EXCHANGES.respond(request, vhostView.exchanges())));
+        routes.add(
+                support.vhostRoute(
+                        HttpMethod.GET,
+                        exchange,
+                        AdminPermission.READ,
+                        (request, messaging, vhostView) ->
+                                showExchange(request, messaging, vhostView)));
+        routes.add(
+                support.vhostRoute(
+                        HttpMethod.PUT,
+                        exchange,
+                        AdminPermission.CHANGE,
+                        (request, messaging, vhostView) ->
+                                request.readBody(
+                                        MessagingCallSupport.BODY_BYTES,
+                                        body -> {
+                                            TopologyChange declare =
+                                                    new TopologyChange.DeclareExchange(
+                                                            vhostView.name(),
+                                                            request.pathParam(0),
+                                                            body.string("type", "direct"),
+                                                            body.booleanValue("durable", true),
+                                                            body.booleanValue("autoDelete", false),
+                                                            body.booleanValue("internal", false),
+                                                            AdminFieldTableJson.fromJson(
+                                                                    body.object("arguments")));
+                                            body.rejectUnknownFields();
+                                            MessagingCallSupport.change(
+                                                    request,
+                                                    messaging,
+                                                    declare,
+                                                    "exchange " + request.pathParam(0));
+                                        })));
+        routes.add(
+                support.vhostRoute(
+                        HttpMethod.DELETE,
+                        exchange,
+                        AdminPermission.CHANGE,
+                        (request, messaging, vhostView) ->
+                                MessagingCallSupport.remove(
+                                        request,
+                                        messaging,
+                                        new TopologyChange.DeleteExchange(
+                                                vhostView.name(),
+                                                request.pathParam(0),
+                                                MessagingCallSupport.queryFlag(
+                                                        request, "ifUnused")),
+                                        "exchange " + request.pathParam(0),
+                                        notFoundMessage("exchange", request, vhostView))));
+        routes.add(
+                support.vhostRoute(
+                        HttpMethod.GET,
+                        BASE + "bindings",
+                        AdminPermission.READ,
+                        (request, messaging, vhostView) ->
+                                BINDINGS.respond(request, findBindings(request, vhostView))));
+        for (boolean bind : new boolean[] {true, false}) {
+            routes.add(
+                    support.vhostRoute(
+                            HttpMethod.POST,
+                            BASE + (bind ? "bindings" : "bindings/remove"),
+                            AdminPermission.CHANGE,
+                            (request, messaging, vhostView) ->
+                                    request.readBody(
+                                            MessagingCallSupport.BODY_BYTES,
+                                            body ->
+                                                    bind(
+                                                            request, messaging, vhostView, body,
+                                                            bind))));
+        }
+        routes.add(
+                support.vhostRoute(
+                        HttpMethod.GET,
+                        BASE + "policies",
+                        AdminPermission.READ,
+                        (request, messaging, vhostView) ->
+                                respondItems(
+                                        request,
+                                        vhostView.policies().stream()
+                                                .map(TopologyCalls::toJson)
+                                                .toList())));
+        routes.add(
+                support.vhostRoute(
+                        HttpMethod.PUT,
+                        policy,
+                        AdminPermission.CHANGE,
+                        (request, messaging, vhostView) ->
+                                request.readBody(
+                                        MessagingCallSupport.BODY_BYTES,
+                                        body ->
+                                                MessagingCallSupport.change(
+                                                        request,
+                                                        messaging,
+                                                        parsePolicy(
+                                                                vhostView,
+                                                                request.pathParam(0),
+                                                                body),
+                                                        "policy " + request.pathParam(0)))));
+        routes.add(
+                support.vhostRoute(
+                        HttpMethod.DELETE,
+                        policy,
+                        AdminPermission.CHANGE,
+                        (request, messaging, vhostView) ->
+                                MessagingCallSupport.remove(
+                                        request,
+                                        messaging,
+                                        new TopologyChange.DeletePolicy(
+                                                vhostView.name(),
+                                                request.pathParam(0),
+                                                MessagingCallSupport.queryFlag(
+                                                        request, "operator")),
+                                        "policy " + request.pathParam(0),
+                                        notFoundMessage("policy", request, vhostView))));
+        routes.add(
+                support.route(
+                        HttpMethod.GET,
+                        BASE + "permissions",
+                        AdminPermission.ADMINISTER,
+                        (request, messaging) ->
+                                respondItems(
+                                        request,
+                                        messaging.topology().view().permissions().stream()
+                                                .map(TopologyCalls::toJson)
+                                                .toList())));
+        routes.add(
+                support.vhostRoute(
+                        HttpMethod.PUT,
+                        permission,
+                        AdminPermission.ADMINISTER,
+                        (request, messaging, vhostView) ->
+                                request.readBody(
+                                        MessagingCallSupport.BODY_BYTES,
+                                        body -> {
+                                            TopologyChange put =
+                                                    new TopologyChange.PutPermission(
+                                                            request.pathParam(0),
+                                                            vhostView.name(),
+                                                            body.string("configure", ""),
+                                                            body.string("write", ""),
+                                                            body.string("read", ""));
+                                            body.rejectUnknownFields();
+                                            if (MessagingCallSupport.requireUser(
+                                                    request, access, request.pathParam(0))) {
+                                                MessagingCallSupport.change(
+                                                        request,
+                                                        messaging,
+                                                        put,
+                                                        "permissions of " + request.pathParam(0));
+                                            }
+                                        })));
+        routes.add(
+                support.vhostRoute(
+                        HttpMethod.DELETE,
+                        permission,
+                        AdminPermission.ADMINISTER,
+                        (request, messaging, vhostView) ->
+                                MessagingCallSupport.remove(
+                                        request,
+                                        messaging,
+                                        new TopologyChange.DeletePermission(
+                                                request.pathParam(0), vhostView.name()),
+                                        "permissions of " + request.pathParam(0),
+                                        "user '%s' has no permissions in virtual host '%s'"
+                                                .formatted(
+                                                        request.pathParam(0), vhostView.name()))));
+        return routes;
+    }
+
+    private static void showExchange(AdminRequest request, Messaging messaging, VhostView vhost) {
+        ExchangeView exchange = vhost.exchange(request.pathParam(0));
+        if (exchange == null) {
+            request.respondError(
+                    404, "no-exchange", notFoundMessage("exchange", request, vhost), "");
+        } else {
+            Map<String, @Nullable Object> fields = toJson(exchange);
+            fields.put("bindingsFrom", vhost.bindingsFrom(exchange.name()).size());
+            fields.put("bindingsTo", vhost.bindingsTo(exchange.name(), true).size());
+            QueueView delayQueue = exchange.delayQueue();
+            if (delayQueue != null) {
+                fields.put("messagesDelayed", messaging.stats(delayQueue).ready());
+            }
+            request.respond(200, fields);
+        }
+    }
+
+    private static String notFoundMessage(String kind, AdminRequest request, VhostView vhost) {
+        return "%s '%s' not found in virtual host '%s'"
+                .formatted(kind, request.pathParam(0), vhost.name());
+    }
+
+    /// Returns the bindings that match the query's `source` and `destination`, or all if it has
+    /// neither. The destination is a queue, or an exchange with `toExchange=true`.
+    private static List<BindingView> findBindings(AdminRequest request, VhostView vhost)
+            throws BadRequestException {
+        String source = request.query("source", "");
+        String destination = request.query("destination", "");
+        boolean toExchange = MessagingCallSupport.queryFlag(request, "toExchange");
+        if (destination.isEmpty()) {
+            return source.isEmpty() ? vhost.bindings() : vhost.bindingsFrom(source);
+        }
+        return vhost.bindingsTo(destination, toExchange).stream()
+                .filter(binding -> source.isEmpty() || binding.source().equals(source))
+                .toList();
+    }
+
+    public static void respondItems(AdminRequest request, List<Map<String, @Nullable Object>> items) {
+        request.respond(200, Map.of("items", items));
+    }
+
+    private static void bind(
+            AdminRequest request,
+            Messaging messaging,
+            VhostView vhost,
+            JsonRequestBody body,
+            boolean bind)
+            throws BadRequestException {
+        String source = body.requiredString("source");
+        String destination = body.requiredString("destination");
+        boolean toExchange = body.booleanValue("toExchange", false);
+        String key = body.string("routingKey", "");
+        var arguments = AdminFieldTableJson.fromJson(body.object("arguments"));
+        body.rejectUnknownFields();
+        MessagingCallSupport.change(
+                request,
+                messaging,
+                bind
+                        ? new TopologyChange.Bind(
+                                vhost.name(), source, destination, toExchange, key, arguments)
+                        : new TopologyChange.Unbind(
+                                vhost.name(), source, destination, toExchange, key, arguments),
+                "%s of '%s' to exchange '%s' with routing key '%s'"
+                        .formatted(bind ? "binding" : "unbinding", destination, source, key));
+    }
+
+    private static TopologyChange parsePolicy(VhostView vhost, String name, JsonRequestBody body)
+            throws BadRequestException {
+        TopologyChange put =
+                new TopologyChange.PutPolicy(
+                        vhost.name(),
+                        name,
+                        body.requiredString("pattern"),
+                        body.string("applyTo", "all"),
+                        body.intValue("priority", Integer.MIN_VALUE, Integer.MAX_VALUE, 0),
+                        AdminFieldTableJson.fromJson(body.object("definition")),
+                        body.booleanValue("operator", false));
+        body.rejectUnknownFields();
+        return put;
+    }
+
+    private static Map<String, @Nullable Object> toJson(VhostView vhost) {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        fields.put("name", vhost.name());
+        fields.put("description", vhost.description());
+        QueueView.Type type = vhost.profile().defaultQueueType();
+        fields.put(
+                "defaultQueueType",
+                (type == null ? QueueView.Type.CLASSIC : type).name().toLowerCase(Locale.ROOT));
+        fields.put("queues", vhost.queues().size());
+        fields.put("exchanges", vhost.exchanges().size());
+        return fields;
+    }
+
+    private static Map<String, @Nullable Object> toJson(ExchangeView exchange) {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        fields.put("vhost", exchange.vhost());
+        fields.put("name", exchange.name());
+        fields.put("type", exchange.type());
+        fields.put("durable", exchange.durable());
+        fields.put("autoDelete", exchange.autoDelete());
+        fields.put("internal", exchange.internal());
+        fields.put("alternate", exchange.alternate());
+        fields.put("policy", exchange.policy());
+        fields.put("arguments", AdminFieldTableJson.toJson(exchange.arguments()));
+        return fields;
+    }
+
+    private static Map<String, @Nullable Object> toJson(BindingView binding) {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        fields.put("vhost", binding.vhost());
+        fields.put("source", binding.source());
+        fields.put("destination", binding.destination());
+        fields.put("toExchange", binding.toExchange());
+        fields.put("routingKey", binding.routingKey());
+        fields.put("arguments", AdminFieldTableJson.toJson(binding.arguments()));
+        return fields;
+    }
+
+    private static Map<String, @Nullable Object> toJson(PolicyView policy) {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        fields.put("vhost", policy.vhost());
+        fields.put("name", policy.name());
+        fields.put("pattern", policy.pattern());
+        fields.put("applyTo", policy.applyTo());
+        fields.put("priority", policy.priority());
+        fields.put("definition", AdminFieldTableJson.toJson(policy.definition()));
+        fields.put("operator", policy.operator());
+        return fields;
+    }
+
+    private static Map<String, @Nullable Object> toJson(PermissionView permission) {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        fields.put("user", permission.user());
+        fields.put("vhost", permission.vhost());
+        fields.put("configure", permission.configure());
+        fields.put("write", permission.write());
+        fields.put("read", permission.read());
+        return fields;
+    }
+
+    /// @param type the default queue type; `null` keeps the current one
+    private static void putVhost(
+            AdminRequest request, Messaging messaging, String description, @Nullable String type)
+            throws BadRequestException {
+        String name = request.pathParam(0);
+        VhostProfile profile =
+                VhostProfile.of(messaging.topology().view().vhost(name))
+                        .withDescription(description);
+        if (type != null) {
+            profile = profile.withDefaultQueueType(parseQueueType(type));
+        }
+        MessagingCallSupport.change(
+                request,
+                messaging,
+                new TopologyChange.PutVhost(name, profile),
+                "virtual host " + name);
+    }
+
+    private static QueueView.Type parseQueueType(String value) throws BadRequestException {
+        return switch (value) {
+            case "classic" -> QueueView.Type.CLASSIC;
+            case "quorum" -> QueueView.Type.QUORUM;
+            case "stream" -> QueueView.Type.STREAM;
+            default ->
+                    throw new BadRequestException(
+                            "body",
+                            "unknown queue type '" + value + "'",
+                            "classic, quorum, stream");
+        };
+    }
+}

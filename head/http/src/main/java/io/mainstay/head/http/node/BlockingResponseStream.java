@@ -1,0 +1,116 @@
+package io.mainstay.head.http.node;
+
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerResponse;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/// Streams a large HTTP response from a thread that may block. Writes block for up to 60 s while
+/// the client is not reading, so little data is buffered.
+///
+/// Created and [ended][#end] on the connection's event loop; written by one other thread.
+final class BlockingResponseStream extends OutputStream {
+
+    private static final int CHUNK_BYTES = 256 << 10;
+    private static final int MAX_CHUNKS_IN_FLIGHT = 4;
+    private static final long WRITE_TIMEOUT_SECONDS = 60;
+
+    private final HttpServerResponse response;
+    private final Context loop = Vertx.currentContext();
+    private final Semaphore permits = new Semaphore(MAX_CHUNKS_IN_FLIGHT);
+    private Buffer chunk = Buffer.buffer(CHUNK_BYTES);
+    private volatile boolean started;
+    private volatile boolean aborted;
+
+    BlockingResponseStream(HttpServerResponse response) {
+        this.response = response;
+        response.closeHandler(ignored -> abort());
+        response.exceptionHandler(ignored -> abort());
+    }
+
+    private void abort() {
+        aborted = true;
+        // Wake a blocked writer.
+        permits.release(MAX_CHUNKS_IN_FLIGHT);
+    }
+
+    /// Returns whether any data has been sent to the client.
+    boolean hasStarted() {
+        return started;
+    }
+
+    @Override
+    public void write(int value) throws IOException {
+        write(new byte[] {(byte) value}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int from, int count) throws IOException {
+        int at = from;
+        while (at < from + count) {
+            int length = Math.min(from + count - at, CHUNK_BYTES - chunk.length());
+            chunk.appendBytes(bytes, at, length);
+            at += length;
+            if (chunk.length() == CHUNK_BYTES) {
+                send();
+            }
+        }
+    }
+
+    private void send() throws IOException {
+        try {
+            if (!permits.tryAcquire(WRITE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                aborted = true;
+                loop.runOnContext(ignored -> response.reset());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            aborted = true;
+        }
+        if (aborted) {
+            throw new IOException("the client disconnected or stopped reading the backup");
+        }
+        started = true;
+        Buffer full = chunk;
+        chunk = Buffer.buffer(CHUNK_BYTES);
+        loop.runOnContext(
+                ignored -> {
+                    writeHeaders();
+                    response.write(full).onComplete(written -> permits.release());
+                });
+    }
+
+    private void writeHeaders() {
+        if (!response.headWritten()) {
+            response.setChunked(true)
+                    .putHeader("Content-Type", "application/octet-stream")
+                    .putHeader("Cache-Control", "no-store")
+                    .putHeader("X-Content-Type-Options", "nosniff");
+        }
+    }
+
+    /// Sends the last chunk. Call after the writer thread has finished.
+    void end() {
+        if (!aborted) {
+            writeHeaders();
+            response.end(chunk);
+        }
+    }
+
+    /// Sends the remaining bytes, which may describe the failure, and then resets the response. The
+    /// status 200 is already sent, so only an incomplete response makes an HTTP client fail. Call
+    /// after the writer thread has finished.
+    void fail() {
+        if (aborted) {
+            response.reset();
+        } else {
+            writeHeaders();
+            response.write(chunk).onComplete(written -> response.reset());
+        }
+    }
+}

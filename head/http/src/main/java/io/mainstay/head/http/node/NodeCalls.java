@@ -1,0 +1,144 @@
+package io.mainstay.head.http.node;
+
+import io.mainstay.head.http.access.AccessCalls;
+import io.mainstay.head.http.router.AdminPermission;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.AdminServices;
+import io.mainstay.head.http.router.AdminServices.NodeHistory;
+import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.web.HttpResponses;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Node-wide routes: health checks, metrics, overview, history and the OpenAPI description.
+public final class NodeCalls {
+
+    private static final String OPENAPI_FILE = "/io/mainstay/head/http/openapi.yaml";
+    private static final int DEFAULT_HISTORY_MS = 600_000;
+
+    /// The history series that expose messaging data.
+    private static final Set<String> MESSAGING_SERIES =
+            Set.of(
+                    "publishedPerSecond",
+                    "deliveredPerSecond",
+                    "ackedPerSecond",
+                    "ready",
+                    "unacked",
+                    "messageBytes",
+                    "queues",
+                    "consumers",
+                    "connections");
+
+    private final AdminServices services;
+    private final Buffer openApi = Buffer.buffer(loadOpenApi());
+
+    public NodeCalls(AdminServices services) {
+        this.services = services;
+    }
+
+    public List<AdminRoute> routes() {
+        return List.of(
+                new AdminRoute(HttpMethod.GET, "/livez", AdminPermission.OPEN, NodeCalls::liveness),
+                new AdminRoute(HttpMethod.GET, "/readyz", AdminPermission.OPEN, this::readiness),
+                new AdminRoute(HttpMethod.GET, "/metrics", AdminPermission.READ, this::metrics),
+                new AdminRoute(
+                        HttpMethod.GET, "/api/v1/overview", AdminPermission.READ, this::overview),
+                new AdminRoute(
+                        HttpMethod.GET, "/api/v1/history", AdminPermission.READ, this::history),
+                new AdminRoute(
+                        HttpMethod.GET,
+                        "/api/v1/openapi.yaml",
+                        AdminPermission.READ,
+                        this::serveOpenApi));
+    }
+
+    private static void liveness(AdminRequest request) {
+        HttpResponses.text(request.http(), 200, "alive\n");
+    }
+
+    private void readiness(AdminRequest request) {
+        boolean ready = services.ready().getAsBoolean();
+        HttpResponses.text(request.http(), ready ? 200 : 503, ready ? "ready\n" : "not ready\n");
+    }
+
+    private void metrics(AdminRequest request) {
+        request.http()
+                .response()
+                .putHeader("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
+                .end(services.metrics().get());
+    }
+
+    private void overview(AdminRequest request) {
+        Map<String, Object> fields = new LinkedHashMap<>(services.overview().get());
+        if (!canSeeMessaging(request)) {
+            fields.remove("messaging");
+        }
+        fields.put("access", AccessCalls.accessByPort(services, fields.get("addresses")));
+        request.respond(200, fields);
+    }
+
+    /// Returns the protocols that require credentials once the first user exists.
+    public static List<String> headsClosedByUsers(AdminServices services) {
+        List<String> closed = new ArrayList<>(List.of("messaging"));
+        if (services.overview().get().get("addresses") instanceof Map<?, ?> heads) {
+            AccessCalls.HEADS_CLOSED_BY_USERS.stream()
+                    .filter(heads::containsKey)
+                    .forEach(closed::add);
+        }
+        return closed;
+    }
+
+    private boolean canSeeMessaging(AdminRequest request) {
+        return !request.principal().name().isEmpty() || !services.access().isAuthRequired();
+    }
+
+    /// Long steps cover the last day, short steps the last hour.
+    private void history(AdminRequest request) throws BadRequestException {
+        int lastMs = request.query("lastMs", DEFAULT_HISTORY_MS, NodeHistory.DAY_MS);
+        int defaultStepMs =
+                lastMs <= NodeHistory.HOUR_MS ? NodeHistory.STEP_MS : NodeHistory.LONG_STEP_MS;
+        int stepMs = request.query("stepMs", defaultStepMs, NodeHistory.LONG_STEP_MS);
+        if (stepMs != NodeHistory.STEP_MS && stepMs != NodeHistory.LONG_STEP_MS) {
+            throw new BadRequestException(
+                    "stepMs",
+                    "stepMs has an invalid value: '" + stepMs + "'",
+                    NodeHistory.STEP_MS + " or " + NodeHistory.LONG_STEP_MS);
+        }
+        Map<String, Object> fields = new LinkedHashMap<>(services.history().query(lastMs, stepMs));
+        if (!canSeeMessaging(request) && fields.get("series") instanceof Map<?, ?> series) {
+            Map<Object, Object> visible = new LinkedHashMap<>(series);
+            visible.keySet().removeAll(MESSAGING_SERIES);
+            fields.put("series", visible);
+        }
+        request.respond(200, fields);
+    }
+
+    private void serveOpenApi(AdminRequest request) {
+        request.http()
+                .response()
+                .putHeader("Content-Type", "application/yaml")
+                .putHeader("X-Content-Type-Options", "nosniff")
+                .end(openApi);
+    }
+
+    private static byte[] loadOpenApi() {
+        try (InputStream in = NodeCalls.class.getResourceAsStream(OPENAPI_FILE)) {
+            if (in == null) {
+                throw new IllegalStateException(OPENAPI_FILE + " is not on the class path");
+            }
+            return in.readAllBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

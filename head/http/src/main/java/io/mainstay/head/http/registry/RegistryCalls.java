@@ -1,0 +1,358 @@
+package io.mainstay.head.http.registry;
+
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.http.router.AdminAuditLog;
+import io.mainstay.head.http.router.AdminJson;
+import io.mainstay.head.http.router.AdminPermission;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.web.SocketAddresses;
+import io.mainstay.registry.api.ChangeOutcome;
+import io.mainstay.registry.api.ClientOrigin;
+import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.api.InstanceRegistration;
+import io.mainstay.registry.api.LeaseView;
+import io.mainstay.registry.api.ProtectionView;
+import io.mainstay.registry.api.RegisteredInstance;
+import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.api.ServiceInstancesView;
+import io.mainstay.registry.api.ServiceRegistry;
+import io.vertx.core.http.HttpMethod;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/// `/api/v1/registry/…`: shows registered services and instances, and applies operator changes.
+public final class RegistryCalls {
+
+    private static final String ROOT = "/api/v1/registry";
+    private static final String INSTANCE = ROOT + "/instances/{service}/{id}";
+
+    private final ServiceRegistry registry;
+    private final RegistryEventStreams events;
+
+    public RegistryCalls(ServiceRegistry registry, RegistryEventStreams events) {
+        this.registry = registry;
+        this.events = events;
+    }
+
+    public List<AdminRoute> routes() {
+        return List.of(
+                new AdminRoute(
+                        HttpMethod.GET,
+                        ROOT + "/namespaces",
+                        AdminPermission.READ,
+                        this::listNamespaces),
+                new AdminRoute(
+                        HttpMethod.GET,
+                        ROOT + "/services",
+                        AdminPermission.READ_NAMESPACE,
+                        this::listServices),
+                new AdminRoute(
+                        HttpMethod.GET,
+                        ROOT + "/services/{service}",
+                        AdminPermission.READ_NAMESPACE,
+                        this::showService),
+                new AdminRoute(
+                        HttpMethod.GET,
+                        ROOT + "/events",
+                        AdminPermission.READ_NAMESPACE,
+                        this::streamEvents),
+                new AdminRoute(
+                        HttpMethod.GET,
+                        ROOT + "/protection",
+                        AdminPermission.READ,
+                        this::showProtection),
+                new AdminRoute(
+                        HttpMethod.PUT,
+                        ROOT + "/protection",
+                        AdminPermission.CHANGE,
+                        this::setProtection),
+                new AdminRoute(
+                        HttpMethod.GET, INSTANCE, AdminPermission.READ_NAMESPACE, this::show),
+                new AdminRoute(
+                        HttpMethod.PUT, INSTANCE, AdminPermission.CHANGE_NAMESPACE, this::register),
+                new AdminRoute(
+                        HttpMethod.DELETE,
+                        INSTANCE,
+                        AdminPermission.CHANGE_NAMESPACE,
+                        this::cancel),
+                new AdminRoute(
+                        HttpMethod.PUT,
+                        INSTANCE + "/status",
+                        AdminPermission.CHANGE_NAMESPACE,
+                        this::override),
+                new AdminRoute(
+                        HttpMethod.DELETE,
+                        INSTANCE + "/status",
+                        AdminPermission.CHANGE_NAMESPACE,
+                        this::clearOverride),
+                new AdminRoute(
+                        HttpMethod.PUT,
+                        INSTANCE + "/weight",
+                        AdminPermission.CHANGE_NAMESPACE,
+                        this::setWeight),
+                new AdminRoute(
+                        HttpMethod.DELETE,
+                        INSTANCE + "/weight",
+                        AdminPermission.CHANGE_NAMESPACE,
+                        this::clearWeight),
+                new AdminRoute(
+                        HttpMethod.POST,
+                        ROOT + "/protection/release",
+                        AdminPermission.CHANGE_NAMESPACE,
+                        this::releaseProtection));
+    }
+
+    private static InstanceKey key(AdminRequest request) throws BadRequestException {
+        return new InstanceKey(
+                request.namespace(), normalizeService(request.pathParam(0)), request.pathParam(1));
+    }
+
+    /// Service names are stored in upper case, as in Eureka, but operators can type them in any
+    /// case.
+    private static String normalizeService(String service) {
+        return service.toUpperCase(Locale.ROOT);
+    }
+
+    /// Lists the namespaces that the caller can read: those with services, plus `default` and the
+    /// caller's own even if empty.
+    private void listNamespaces(AdminRequest request) {
+        ClientPrincipal principal = request.principal();
+        TreeSet<String> names = new TreeSet<>(registry.namespaces());
+        names.add(InstanceKey.DEFAULT_NAMESPACE);
+        names.addAll(principal.namespaces());
+        List<Object> items = new ArrayList<>();
+        for (String name : names) {
+            if (AdminPermission.READ_NAMESPACE.appliesIn(principal, name)) {
+                items.add(AdminJson.namespace(registry.view(name)));
+            }
+        }
+        request.respond(200, Map.of("items", items));
+    }
+
+    private void listServices(AdminRequest request) throws BadRequestException {
+        List<Object> items = new ArrayList<>();
+        registry.view(request.namespace())
+                .services()
+                .values()
+                .forEach(service -> items.add(AdminJson.service(service)));
+        request.respond(200, Map.of("items", items));
+    }
+
+    private void showService(AdminRequest request) throws BadRequestException {
+        String name = normalizeService(request.pathParam(0));
+        ServiceInstancesView service = registry.view(request.namespace()).service(name);
+        if (service == null) {
+            request.respondError(404, "no-service", "service not found: " + name, "");
+            return;
+        }
+        registry.leases(
+                request.namespace(),
+                name,
+                request.onLoop(
+                        leases -> {
+                            List<Object> items = new ArrayList<>();
+                            for (RegisteredInstance instance : service.instances()) {
+                                String id = instance.key().instanceId();
+                                items.add(AdminJson.instance(instance, leases.get(id)));
+                            }
+                            request.respond(200, Map.of("items", items));
+                        }));
+    }
+
+    private void streamEvents(AdminRequest request) throws BadRequestException {
+        events.open(request, request.namespace());
+    }
+
+    private void show(AdminRequest request) throws BadRequestException {
+        InstanceKey key = key(request);
+        Optional<RegisteredInstance> instance = registry.instance(key);
+        if (instance.isPresent()) {
+            registry.leases(
+                    key.namespace(),
+                    key.service(),
+                    request.onLoop(
+                            leases ->
+                                    request.respond(
+                                            200,
+                                            AdminJson.instance(
+                                                    instance.get(),
+                                                    leases.get(key.instanceId())))));
+        } else {
+            respond(request, new ChangeOutcome.NotFound());
+        }
+    }
+
+    private void register(AdminRequest request) throws BadRequestException {
+        InstanceKey key = key(request);
+        request.readBody(
+                RegistrationBodyParser.MAX_BYTES,
+                body -> {
+                    InstanceRegistration registration = RegistrationBodyParser.parse(key, body);
+                    registry.register(
+                            registration,
+                            origin(request),
+                            responder(request, "registration of " + registration.key()));
+                });
+    }
+
+    private static ClientOrigin origin(AdminRequest request) {
+        return ClientOrigin.of(
+                SocketAddresses.ip(request.http().remoteAddress()),
+                SocketAddresses.ip(request.http().localAddress()));
+    }
+
+    private void cancel(AdminRequest request) throws BadRequestException {
+        InstanceKey key = key(request);
+        registry.cancel(key, responder(request, "cancel " + key));
+    }
+
+    private void override(AdminRequest request) throws BadRequestException {
+        InstanceKey key = key(request);
+        ServiceInstanceStatus status =
+                RegistrationBodyParser.parseStatus(request.query("value", ""));
+        registry.override(key, status, responder(request, "status of " + key + " = " + status));
+    }
+
+    private void clearOverride(AdminRequest request) throws BadRequestException {
+        InstanceKey key = key(request);
+        String value = request.query("value", "");
+        Consumer<ChangeOutcome> done = responder(request, "status of " + key + " cleared");
+        if (value.isEmpty()) {
+            statusAfterOverride(key, declared -> registry.clearOverride(key, declared, done));
+        } else {
+            registry.clearOverride(key, RegistrationBodyParser.parseStatus(value), done);
+        }
+    }
+
+    private void setWeight(AdminRequest request) throws BadRequestException {
+        InstanceKey key = key(request);
+        int weight = RegistrationBodyParser.parseWeight(request.query("value", ""));
+        registry.overrideWeight(
+                key, weight, responder(request, "weight of " + key + " = " + weight));
+    }
+
+    private void clearWeight(AdminRequest request) throws BadRequestException {
+        InstanceKey key = key(request);
+        registry.overrideWeight(
+                key,
+                ServiceRegistry.OWNER_WEIGHT,
+                responder(request, "weight of " + key + " cleared"));
+    }
+
+    /// Releases eviction protection for one service, or for all services in the namespace.
+    private void releaseProtection(AdminRequest request) throws BadRequestException {
+        String namespace = request.namespace();
+        String requested = normalizeService(request.query("service", ""));
+        List<String> services =
+                requested.isEmpty()
+                        ? List.copyOf(registry.view(namespace).services().keySet())
+                        : List.of(requested);
+        String description =
+                "release of eviction protection for "
+                        + namespace
+                        + "/"
+                        + (requested.isEmpty() ? "*" : requested);
+        Consumer<ChangeOutcome> response = responder(request, description);
+        if (services.isEmpty()) {
+            response.accept(new ChangeOutcome.Done(0));
+            return;
+        }
+        AtomicInteger remaining = new AtomicInteger(services.size());
+        for (String service : services) {
+            registry.releaseProtection(
+                    namespace,
+                    service,
+                    outcome -> {
+                        // A service that has disappeared in the meantime has nothing to release.
+                        if (remaining.decrementAndGet() == 0) {
+                            response.accept(
+                                    requested.isEmpty() ? new ChangeOutcome.Done(0) : outcome);
+                        }
+                    });
+        }
+    }
+
+    /// Chooses the status to set when an override is removed; the registry no longer knows the
+    /// status from before it. An instance that sends heartbeats becomes UNKNOWN, so that its next
+    /// heartbeat is rejected, as in Eureka, and it re-registers. Any other instance cannot report
+    /// its status and becomes UP.
+    private void statusAfterOverride(InstanceKey key, Consumer<ServiceInstanceStatus> callback) {
+        registry.leases(
+                key.namespace(),
+                key.service(),
+                leases -> {
+                    LeaseView lease = leases.get(key.instanceId());
+                    callback.accept(
+                            lease != null && lease.heartbeats() > 0
+                                    ? ServiceInstanceStatus.UNKNOWN
+                                    : ServiceInstanceStatus.UP);
+                });
+    }
+
+    private void showProtection(AdminRequest request) {
+        ClientPrincipal principal = request.principal();
+        ProtectionView all = registry.protection();
+        List<ProtectionView.Scope> visible =
+                all.services().stream()
+                        .filter(
+                                scope ->
+                                        AdminPermission.READ_NAMESPACE.appliesIn(
+                                                principal, scope.namespace()))
+                        .toList();
+        request.respond(
+                200,
+                AdminJson.protection(new ProtectionView(all.enabled(), all.global(), visible)));
+    }
+
+    private void setProtection(AdminRequest request) throws BadRequestException {
+        String enabled = request.query("enabled", "");
+        if (!enabled.equals("true") && !enabled.equals("false")) {
+            throw new BadRequestException(
+                    "enabled", "enabled has an invalid value: '" + enabled + "'", "true or false");
+        }
+        registry.enableProtection(
+                enabled.equals("true"), responder(request, "protection enabled = " + enabled));
+    }
+
+    /// Returns a callback that writes the outcome to the audit log and responds on the request's
+    /// event loop.
+    private static Consumer<ChangeOutcome> responder(AdminRequest request, String description) {
+        Consumer<ChangeOutcome> response = request.onLoop(outcome -> respond(request, outcome));
+        return outcome -> {
+            AdminAuditLog.log(request.principal(), description, outcome);
+            response.accept(outcome);
+        };
+    }
+
+    private static void respond(AdminRequest request, ChangeOutcome outcome) {
+        switch (outcome) {
+            case ChangeOutcome.Done done ->
+                    request.respond(200, Map.of("revision", done.revision()));
+            case ChangeOutcome.NotFound notFound ->
+                    request.respondError(404, "no-instance", "instance not found", "");
+            case ChangeOutcome.Rejected rejected ->
+                    request.respondError(
+                            switch (rejected.reason()) {
+                                case INVALID -> 400;
+                                case STALE -> 409;
+                                case LIMIT -> 413;
+                                case UNAVAILABLE -> 503;
+                            },
+                            rejected.reason().name(),
+                            rejected.message(),
+                            "");
+            case ChangeOutcome.Unknown unknown ->
+                    request.respondError(
+                            503, "UNKNOWN", unknown.message(), "a retry of the same request");
+        }
+    }
+}

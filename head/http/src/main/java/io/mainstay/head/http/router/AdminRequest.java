@@ -1,0 +1,99 @@
+package io.mainstay.head.http.router;
+
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.web.RequestBodyReader;
+import io.mainstay.registry.api.InstanceKey;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerRequest;
+
+import java.util.List;
+import java.util.function.Consumer;
+
+/// An admin API request that has been routed and authorized. Confined to the connection's event
+/// loop.
+///
+/// @param pathParams the decoded values of the route's `{placeholders}`, in order
+public record AdminRequest(HttpServerRequest http, ClientPrincipal principal, List<String> pathParams) {
+
+    /// Handles a request once its body has been read.
+    public interface BodyHandler {
+        void run(JsonRequestBody body) throws BadRequestException;
+    }
+
+    public String pathParam(int index) {
+        return pathParams.get(index);
+    }
+
+    /// Returns a decoded query parameter.
+    public String query(String name, String defaultValue) throws BadRequestException {
+        try {
+            return http.getParam(name, defaultValue);
+        } catch (IllegalArgumentException notPercentEncoded) {
+            throw new BadRequestException(
+                    "query", "cannot decode the query string", "name=value, percent-encoded UTF-8");
+        }
+    }
+
+    /// Returns an integer query parameter.
+    ///
+    /// @param defaultValue the result if the parameter is missing
+    /// @throws BadRequestException if the value is not between 1 and `max`
+    public int query(String name, int defaultValue, int max) throws BadRequestException {
+        String value = query(name, "" + defaultValue);
+        try {
+            int number = Integer.parseInt(value);
+            if (number >= 1 && number <= max) {
+                return number;
+            }
+        } catch (NumberFormatException notANumber) {
+            // Rejected below, like a number out of range.
+        }
+        throw new BadRequestException(
+                name, name + " has an invalid value: '" + value + "'", "1 to " + max);
+    }
+
+    /// Returns the `namespace` query parameter, or `default` if it is missing.
+    public String namespace() throws BadRequestException {
+        return query("namespace", InstanceKey.DEFAULT_NAMESPACE);
+    }
+
+    /// Returns whether the client sent `If-None-Match: *`, to create a resource but never update
+    /// one.
+    public boolean isCreateOnly() {
+        return "*".equals(http.getHeader("If-None-Match"));
+    }
+
+    public void readBody(int maxBytes, BodyHandler handler) {
+        RequestBodyReader.read(
+                http,
+                maxBytes,
+                bytes -> {
+                    try {
+                        JsonRequestBody body = JsonRequestBody.parse(bytes);
+                        handler.run(body);
+                    } catch (BadRequestException invalid) {
+                        reject(invalid);
+                    }
+                });
+    }
+
+    public void reject(BadRequestException invalid) {
+        respondError(400, invalid.code(), String.valueOf(invalid.getMessage()), invalid.allowed());
+    }
+
+    public void respond(int status, Object value) {
+        AdminJson.send(http, status, value);
+    }
+
+    /// @param allowed the values or actions that would be accepted; empty if obvious
+    public void respondError(int status, String code, String message, String allowed) {
+        AdminJson.sendError(http, status, code, message, allowed);
+    }
+
+    /// Wraps a callback so that it runs on the connection's event loop, whichever thread calls it.
+    public <T> Consumer<T> onLoop(Consumer<T> callback) {
+        Context loop = Vertx.currentContext();
+        return outcome -> loop.runOnContext(ignored -> callback.accept(outcome));
+    }
+}

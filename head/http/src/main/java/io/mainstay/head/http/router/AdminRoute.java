@@ -1,0 +1,62 @@
+package io.mainstay.head.http.router;
+
+import io.mainstay.head.web.HttpRoute;
+import io.vertx.core.http.HttpMethod;
+
+import java.util.List;
+
+/// One admin API route: its method, path, required permission and handler.
+///
+/// @param path the path template as in the OpenAPI file; `{name}` matches any one segment
+public record AdminRoute(HttpMethod method, String path, AdminPermission permission, RouteHandler handler)
+        implements HttpRoute {
+
+    /// Handles a request for the route.
+    public interface RouteHandler {
+        void run(AdminRequest request) throws BadRequestException;
+    }
+
+    /// The resources that an open port serves anonymously although users exist, as path prefixes.
+    /// All other routes then require a user, so a new route is protected by default.
+    private static final List<String> ANONYMOUS_RESOURCES =
+            List.of(
+                    "/metrics",
+                    "/api/v1/overview",
+                    "/api/v1/history",
+                    "/api/v1/openapi.yaml",
+                    "/api/v1/session",
+                    "/api/v1/access",
+                    "/api/v1/cluster",
+                    "/api/v1/registry",
+                    "/api/v1/gateway");
+
+    /// Returns whether the route requires authentication even on an open port once any user exists.
+    public boolean requiresUserIfAny() {
+        return switch (permission) {
+            case OPEN -> false;
+            case ADMINISTER -> true;
+            case READ, READ_NAMESPACE, CHANGE, CHANGE_NAMESPACE, LOCK ->
+                    !isCoordinationRoute() && ANONYMOUS_RESOURCES.stream().noneMatch(this::isUnder);
+        };
+    }
+
+    /// Returns whether the route exposes what the ZooKeeper port does: znodes, locks, sessions or
+    /// watches. It requires a user if that port does, except for
+    /// [probes][ZooKeeperAdminServerCalls#isProbe].
+    public boolean isCoordinationRoute() {
+        return isUnder("/api/v1/coordination") || isUnder("/commands");
+    }
+
+    private boolean isUnder(String resource) {
+        return path.equals(resource) || path.startsWith(resource + "/");
+    }
+
+    /// Load balancers may probe with HEAD.
+    @Override
+    public boolean acceptsMethod(HttpMethod requested) {
+        return requested.equals(method)
+                || (requested == HttpMethod.HEAD
+                        && method == HttpMethod.GET
+                        && permission == AdminPermission.OPEN);
+    }
+}

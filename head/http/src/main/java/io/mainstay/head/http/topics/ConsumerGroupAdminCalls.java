@@ -1,0 +1,212 @@
+package io.mainstay.head.http.topics;
+
+import io.mainstay.head.http.messaging.MessagingCallSupport;
+import io.mainstay.head.http.router.AdminAuditLog;
+import io.mainstay.head.http.router.AdminPermission;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.topics.api.ConsumerGroupAdmin;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.TopicView;
+import io.vertx.core.http.HttpMethod;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/// Lists and describes consumer groups, and resets their offsets, under `/api/v1/messaging/groups`.
+///
+/// @param logs `null` if this node serves no topics, as is `groups`
+public record ConsumerGroupAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGroupAdmin groups) {
+
+    private static final String GROUPS = "/api/v1/messaging/groups";
+    private static final String GROUP = GROUPS + "/{group}";
+    private static final String GROUP_OFFSETS = GROUP + "/topics/{topic}";
+
+    public List<AdminRoute> routes() {
+        return List.of(
+                TopicRouteFactory.route(
+                        HttpMethod.GET,
+                        GROUPS,
+                        AdminPermission.READ,
+                        groups,
+                        ConsumerGroupAdminCalls::groups),
+                TopicRouteFactory.route(
+                        HttpMethod.GET,
+                        GROUP,
+                        AdminPermission.READ,
+                        groups,
+                        ConsumerGroupAdminCalls::showGroup),
+                TopicRouteFactory.route(
+                        HttpMethod.PUT,
+                        GROUP_OFFSETS,
+                        AdminPermission.CHANGE,
+                        groups,
+                        this::resetOffsets));
+    }
+
+    private static void groups(AdminRequest request, ConsumerGroupAdmin groups) {
+        Consumer<List<ConsumerGroupAdmin.Group>> response =
+                request.onLoop(
+                        all ->
+                                request.respond(
+                                        200,
+                                        Map.of(
+                                                "items",
+                                                all.stream()
+                                                        .map(ConsumerGroupAdminCalls::groupSummary)
+                                                        .toList())));
+        respond(request, groups.list(), response);
+    }
+
+    private static <T> void respond(
+            AdminRequest request, CompletableFuture<T> result, Consumer<T> response) {
+        Consumer<Throwable> failed =
+                request.onLoop(
+                        cause ->
+                                request.respondError(
+                                        503,
+                                        "UNAVAILABLE",
+                                        ConsumerGroupAdmin.UNAVAILABLE,
+                                        "a retry of the same request"));
+        result.whenComplete(
+                (value, cause) -> {
+                    if (cause == null) {
+                        response.accept(value);
+                    } else {
+                        failed.accept(cause);
+                    }
+                });
+    }
+
+    private static Map<String, Object> groupSummary(ConsumerGroupAdmin.Group group) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("name", group.name());
+        fields.put("state", group.state());
+        fields.put("protocol", group.protocol());
+        return fields;
+    }
+
+    private static void showGroup(AdminRequest request, ConsumerGroupAdmin groups) {
+        Consumer<ConsumerGroupAdmin.Details> response =
+                request.onLoop(
+                        details -> {
+                            if (details.members().isEmpty() && details.offsets().isEmpty()) {
+                                request.respondError(
+                                        404,
+                                        "no-group",
+                                        "consumer group not found: '" + details.name() + "'",
+                                        "");
+                            } else {
+                                request.respond(200, groupDetails(details));
+                            }
+                        });
+        respond(request, groups.describe(request.pathParam(0)), response);
+    }
+
+    private void resetOffsets(AdminRequest request, ConsumerGroupAdmin service) {
+        TopicView topic = logs == null ? null : logs.topics().topic(request.pathParam(1));
+        if (topic == null) {
+            request.respondError(
+                    404, "no-topic", "topic not found: '" + request.pathParam(1) + "'", "");
+            return;
+        }
+        request.readBody(
+                MessagingCallSupport.BODY_BYTES,
+                body -> {
+                    ConsumerGroupAdmin.ResetTarget to = parseTarget(body.requiredString("to"));
+                    boolean dryRun = body.booleanValue("dryRun", false);
+                    body.rejectUnknownFields();
+                    Consumer<ConsumerGroupAdmin.ResetOutcome> response =
+                            request.onLoop(
+                                    outcome -> onOffsetsReset(request, topic, outcome, dryRun));
+                    service.resetOffsets(request.pathParam(0), topic, to, dryRun)
+                            .thenAccept(response);
+                });
+    }
+
+    private static ConsumerGroupAdmin.ResetTarget parseTarget(String to)
+            throws BadRequestException {
+        if (to.equals("earliest")) {
+            return new ConsumerGroupAdmin.ResetTarget.Earliest();
+        }
+        if (to.equals("latest")) {
+            return new ConsumerGroupAdmin.ResetTarget.Latest();
+        }
+        try {
+            return to.matches("\\d+")
+                    ? new ConsumerGroupAdmin.ResetTarget.Offset(Long.parseLong(to))
+                    : new ConsumerGroupAdmin.ResetTarget.Since(
+                            OffsetDateTime.parse(to).toInstant().toEpochMilli());
+        } catch (DateTimeParseException | NumberFormatException e) {
+            throw new BadRequestException(
+                    "bad-target",
+                    "'to' has an invalid value: '%s'".formatted(to),
+                    "earliest, latest, an offset, or a time such as 2026-12-24T18:00:00Z");
+        }
+    }
+
+    private static void onOffsetsReset(
+            AdminRequest request,
+            TopicView topic,
+            ConsumerGroupAdmin.ResetOutcome outcome,
+            boolean dryRun) {
+        if (!dryRun) {
+            AdminAuditLog.log(
+                    request.principal(),
+                    "offset reset of group %s for topic %s"
+                            .formatted(request.pathParam(0), topic.name()),
+                    outcome instanceof ConsumerGroupAdmin.ResetOutcome.Done ? "done" : "failed");
+        }
+        switch (outcome) {
+            case ConsumerGroupAdmin.ResetOutcome.Rejected(String message) ->
+                    request.respondError(409, "not-moved", message, "");
+            case ConsumerGroupAdmin.ResetOutcome.Done(
+                            List<ConsumerGroupAdmin.OffsetChange> moves) -> {
+                List<Map<String, Object>> partitions = new ArrayList<>();
+                for (ConsumerGroupAdmin.OffsetChange move : moves) {
+                    Map<String, Object> fields = new LinkedHashMap<>();
+                    fields.put("partition", move.partition());
+                    fields.put("from", move.from());
+                    fields.put("to", move.to());
+                    partitions.add(fields);
+                }
+                request.respond(200, Map.of("dryRun", dryRun, "partitions", partitions));
+            }
+        }
+    }
+
+    private static Map<String, Object> groupDetails(ConsumerGroupAdmin.Details details) {
+        List<Map<String, Object>> members = new ArrayList<>();
+        for (ConsumerGroupAdmin.Member member : details.members()) {
+            Map<String, Object> fields = new LinkedHashMap<>();
+            fields.put("id", member.id());
+            fields.put("client", member.client());
+            fields.put("host", member.host());
+            members.add(fields);
+        }
+        List<Map<String, Object>> positions = new ArrayList<>();
+        for (ConsumerGroupAdmin.GroupOffset position : details.offsets()) {
+            Map<String, Object> fields = new LinkedHashMap<>();
+            fields.put("topic", position.topic());
+            fields.put("partition", position.partition());
+            fields.put("offset", position.offset());
+            fields.put("end", position.end());
+            fields.put("lag", position.lag());
+            positions.add(fields);
+        }
+        Map<String, Object> response = new LinkedHashMap<>();
+        response.put("name", details.name());
+        response.put("members", members);
+        response.put("positions", positions);
+        return response;
+    }
+}

@@ -1,0 +1,202 @@
+package io.mainstay.head.http.topics;
+
+import io.mainstay.head.http.messaging.MessagingCallSupport;
+import io.mainstay.head.http.router.AdminAuditLog;
+import io.mainstay.head.http.router.AdminPermission;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.topics.api.PartitionOffsets;
+import io.mainstay.topics.api.TopicChange;
+import io.mainstay.topics.api.TopicChangeOutcome;
+import io.mainstay.topics.api.TopicSetting;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.TopicView;
+import io.vertx.core.http.HttpMethod;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/// Manages topics under `/api/v1/messaging/topics`.
+///
+/// @param logs `null` if this node serves no topics
+public record TopicAdminCalls(@Nullable TopicStore logs) {
+
+    private static final String TOPICS = "/api/v1/messaging/topics";
+    private static final String TOPIC = TOPICS + "/{topic}";
+    private static final String RECORDS = TOPIC + "/partitions/{partition}/records";
+
+    public List<AdminRoute> routes() {
+        return List.of(
+                TopicRouteFactory.route(
+                        HttpMethod.GET,
+                        TOPICS,
+                        AdminPermission.READ,
+                        logs,
+                        TopicAdminCalls::listTopics),
+                TopicRouteFactory.route(
+                        HttpMethod.GET,
+                        TOPIC,
+                        AdminPermission.READ,
+                        logs,
+                        TopicAdminCalls::showTopic),
+                TopicRouteFactory.route(
+                        HttpMethod.PUT, TOPIC, AdminPermission.CHANGE, logs, TopicAdminCalls::put),
+                TopicRouteFactory.route(
+                        HttpMethod.DELETE,
+                        TOPIC,
+                        AdminPermission.CHANGE,
+                        logs,
+                        TopicAdminCalls::delete),
+                TopicRouteFactory.route(
+                        HttpMethod.GET,
+                        RECORDS,
+                        AdminPermission.CHANGE,
+                        logs,
+                        TopicRecordCalls::browse));
+    }
+
+    private static void listTopics(AdminRequest request, TopicStore logs) {
+        List<Map<String, Object>> items = new ArrayList<>();
+        for (TopicView topic : logs.topics().all()) {
+            long records = 0;
+            long bytes = 0;
+            for (int i = 0; i < topic.partitions(); i++) {
+                PartitionOffsets position = logs.localOffsets(topic, i);
+                records += position == null ? 0 : position.end() - position.start();
+                bytes += position == null ? 0 : position.bytes();
+            }
+            Map<String, Object> fields = new LinkedHashMap<>();
+            fields.put("name", topic.name());
+            fields.put("partitions", topic.partitions());
+            fields.put("records", records);
+            fields.put("bytes", bytes);
+            items.add(fields);
+        }
+        request.respond(200, Map.of("items", items));
+    }
+
+    private static @Nullable TopicView findTopic(AdminRequest request, TopicStore logs) {
+        TopicView topic = logs.topics().topic(request.pathParam(0));
+        if (topic == null) {
+            request.respondError(
+                    404, "no-topic", "topic not found: '" + request.pathParam(0) + "'", "");
+        }
+        return topic;
+    }
+
+    private static void showTopic(AdminRequest request, TopicStore logs) {
+        TopicView topic = findTopic(request, logs);
+        if (topic == null) {
+            return;
+        }
+        List<Map<String, @Nullable Object>> partitions = new ArrayList<>();
+        for (int i = 0; i < topic.partitions(); i++) {
+            PartitionOffsets position = logs.localOffsets(topic, i);
+            Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+            fields.put("partition", i);
+            fields.put("raftGroup", topic.raftGroups().get(i));
+            fields.put("start", position == null ? null : position.start());
+            fields.put("end", position == null ? null : position.end());
+            fields.put("bytes", position == null ? null : position.bytes());
+            partitions.add(fields);
+        }
+        Map<String, String> settings = new TreeMap<>();
+        for (TopicSetting setting : TopicSetting.values()) {
+            settings.put(setting.key(), topic.setting(setting));
+        }
+        Map<String, Object> response = new LinkedHashMap<>();
+        response.put("name", topic.name());
+        response.put("id", topic.id().toString());
+        response.put("partitions", partitions);
+        response.put("changed", topic.settings());
+        response.put("settings", settings);
+        request.respond(200, response);
+    }
+
+    /// Creates the topic or, if it exists, adds partitions and applies the given settings.
+    private static void put(AdminRequest request, TopicStore logs) {
+        request.readBody(
+                MessagingCallSupport.BODY_BYTES,
+                body -> {
+                    int partitions = body.intValue("partitions", 1, Integer.MAX_VALUE, 0);
+                    Map<String, String> settings = body.stringMap("settings");
+                    body.rejectUnknownFields();
+                    String name = request.pathParam(0);
+                    TopicView existing = logs.topics().topic(name);
+                    if (existing == null) {
+                        int partitionCount = Math.max(1, partitions);
+                        change(
+                                request,
+                                logs,
+                                new TopicChange.Create(name, partitionCount, settings));
+                    } else if (partitions != 0 && partitions != existing.partitions()) {
+                        change(
+                                request,
+                                logs,
+                                new TopicChange.Grow(name, partitions),
+                                () -> configure(request, logs, name, settings));
+                    } else {
+                        configure(request, logs, name, settings);
+                    }
+                });
+    }
+
+    private static void configure(
+            AdminRequest request, TopicStore logs, String name, Map<String, String> settings) {
+        change(request, logs, new TopicChange.Configure(name, new TreeMap<>(settings)));
+    }
+
+    private static void delete(AdminRequest request, TopicStore logs) {
+        if (findTopic(request, logs) != null) {
+            change(request, logs, new TopicChange.Delete(request.pathParam(0)));
+        }
+    }
+
+    private static void change(AdminRequest request, TopicStore logs, TopicChange change) {
+        change(request, logs, change, () -> request.respond(200, Map.of("name", change.name())));
+    }
+
+    private static void change(
+            AdminRequest request, TopicStore logs, TopicChange change, Runnable onSuccess) {
+        Consumer<TopicChangeOutcome> response =
+                request.onLoop(
+                        outcome -> {
+                            switch (outcome) {
+                                case TopicChangeOutcome.Done _ -> onSuccess.run();
+                                case TopicChangeOutcome.Rejected(var reason, String message) ->
+                                        request.respondError(
+                                                status(reason), reason.name(), message, "");
+                                case TopicChangeOutcome.Unknown(String message) ->
+                                        request.respondError(
+                                                503,
+                                                "UNKNOWN",
+                                                message,
+                                                "a retry of the same request");
+                            }
+                        });
+        logs.change(change)
+                .thenAccept(
+                        outcome -> {
+                            AdminAuditLog.log(
+                                    request.principal(),
+                                    change.toString(),
+                                    outcome instanceof TopicChangeOutcome.Done ? "done" : "failed");
+                            response.accept(outcome);
+                        });
+    }
+
+    private static int status(TopicChangeOutcome.Reason reason) {
+        return switch (reason) {
+            case EXISTS -> 409;
+            case NOT_FOUND -> 404;
+            case BAD_NAME, BAD_PARTITIONS, BAD_SETTING -> 400;
+            case UNAVAILABLE -> 503;
+        };
+    }
+}

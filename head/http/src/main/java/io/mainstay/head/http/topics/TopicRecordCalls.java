@@ -1,0 +1,135 @@
+package io.mainstay.head.http.topics;
+
+import io.mainstay.head.http.messaging.MessageJson;
+import io.mainstay.head.http.router.AdminAuditLog;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.topics.api.PartitionOffsets;
+import io.mainstay.topics.api.RecordSearch;
+import io.mainstay.topics.api.RecordSearch.RecordPreview;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.TopicView;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/// Lets operators browse a topic partition's records from an offset or a time, optionally filtered
+/// by key. No consumer offset changes.
+final class TopicRecordCalls {
+
+    private static final int DEFAULT_COUNT = 20;
+    private static final int MAX_COUNT = 100;
+    private static final int DEFAULT_BODY_BYTES = 1_024;
+    private static final int MAX_BODY_BYTES = 64 << 10;
+
+    private TopicRecordCalls() {}
+
+    static void browse(AdminRequest request, TopicStore logs) throws BadRequestException {
+        TopicView topic = logs.topics().topic(request.pathParam(0));
+        String partition = request.pathParam(1);
+        int index = partition.matches("\\d{1,9}") ? Integer.parseInt(partition) : -1;
+        boolean exists = topic != null && index >= 0 && topic.hasPartition(index);
+        PartitionOffsets position =
+                topic == null || !exists ? null : logs.localOffsets(topic, index);
+        if (topic == null || position == null) {
+            request.respondError(
+                    exists ? 503 : 404,
+                    "no-partition",
+                    "partition %s of topic '%s' does not exist or is not available on this node"
+                            .formatted(partition, request.pathParam(0)),
+                    "");
+            return;
+        }
+        int count = request.query("count", DEFAULT_COUNT, MAX_COUNT);
+        String from = request.query("from", "latest");
+        String key = request.query("key", "");
+        RecordSearch search =
+                new RecordSearch(
+                        topic,
+                        index,
+                        startOffset(from, position, count),
+                        parseSinceMs(from),
+                        key.isEmpty() ? null : key.getBytes(StandardCharsets.UTF_8),
+                        count,
+                        request.query("bodyBytes", DEFAULT_BODY_BYTES, MAX_BODY_BYTES));
+        AdminAuditLog.log(
+                request.principal(), "browsing records of topic " + topic.name(), "started");
+        Consumer<RecordSearch.Result> response = request.onLoop(result -> respond(request, result));
+        logs.search(search).thenAccept(response);
+    }
+
+    /// `latest` starts `count` records before the end, so the oldest record still comes first.
+    private static long startOffset(String from, PartitionOffsets position, int count) {
+        return switch (from) {
+            case "earliest" -> position.start();
+            case "latest" -> Math.max(position.start(), position.end() - count);
+            default -> from.matches("\\d{1,18}") ? Long.parseLong(from) : position.start();
+        };
+    }
+
+    private static long parseSinceMs(String from) throws BadRequestException {
+        if (from.equals("earliest") || from.equals("latest") || from.matches("\\d{1,18}")) {
+            return -1;
+        }
+        try {
+            return Math.max(0, OffsetDateTime.parse(from).toInstant().toEpochMilli());
+        } catch (DateTimeParseException | ArithmeticException e) {
+            throw new BadRequestException(
+                    "from",
+                    "from has an invalid value: '%s'".formatted(from),
+                    "earliest, latest, an offset, or a time such as 2026-12-24T18:00:00Z");
+        }
+    }
+
+    private static void respond(AdminRequest request, RecordSearch.Result result) {
+        if (!result.error().isEmpty()) {
+            request.respondError(409, "not-read", result.error(), "");
+            return;
+        }
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("items", result.records().stream().map(TopicRecordCalls::toJson).toList());
+        fields.put("next", result.next());
+        request.respond(200, fields);
+    }
+
+    private static Map<String, @Nullable Object> toJson(RecordPreview record) {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        fields.put("offset", record.offset());
+        fields.put("timeMs", record.timeMs());
+        byte[] key = record.key();
+        fields.put("key", key == null ? null : textOrHex(key));
+        fields.put("bytes", record.bytes());
+        byte[] value = record.value();
+        boolean truncated = value != null && value.length < record.bytes();
+        String text =
+                value == null ? "" : MessageJson.decodeUtf8(ByteBuffer.wrap(value), truncated);
+        fields.put(
+                "payload",
+                value == null
+                        ? null
+                        : text == null ? MessageJson.base64(ByteBuffer.wrap(value)) : text);
+        fields.put("encoding", text == null ? "base64" : "text");
+        fields.put("truncated", truncated);
+        Map<String, @Nullable Object> headers = new LinkedHashMap<>();
+        for (RecordSearch.Header header : record.headers()) {
+            byte[] headerValue = header.value();
+            headers.put(header.name(), headerValue == null ? null : textOrHex(headerValue));
+        }
+        fields.put("headers", headers);
+        return fields;
+    }
+
+    /// Returns the bytes as UTF-8 text, or as hex if they are not valid UTF-8.
+    private static String textOrHex(byte[] bytes) {
+        String text = MessageJson.decodeUtf8(ByteBuffer.wrap(bytes), true);
+        return text == null ? "0x" + HexFormat.of().formatHex(bytes) : text;
+    }
+}

@@ -1,0 +1,41 @@
+package io.mainstay.head.http.topics;
+
+import io.mainstay.head.http.router.AdminPermission;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.BadRequestException;
+import io.vertx.core.http.HttpMethod;
+
+import org.jspecify.annotations.Nullable;
+
+/// Creates routes that respond with 503 on a node that serves no topics.
+final class TopicRouteFactory {
+
+    private TopicRouteFactory() {}
+
+    /// Handles a request with the service that it needs.
+    interface ServiceHandler<T> {
+        void run(AdminRequest request, T service) throws BadRequestException;
+    }
+
+    /// @param service `null` if this node serves no topics
+    static <T> AdminRoute route(
+            HttpMethod method,
+            String path,
+            AdminPermission permission,
+            @Nullable T service,
+            ServiceHandler<T> handler) {
+        return new AdminRoute(
+                method,
+                path,
+                permission,
+                request -> {
+                    if (service == null) {
+                        request.respondError(
+                                503, "topics", "topics are not available on this node", "");
+                    } else {
+                        handler.run(request, service);
+                    }
+                });
+    }
+}

@@ -1,0 +1,126 @@
+package io.mainstay.head.http.transactions;
+
+import io.mainstay.head.http.router.AdminAuditLog;
+import io.mainstay.head.http.router.AdminPermission;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.transactions.api.JobOutcome;
+import io.mainstay.transactions.api.JobScheduler;
+import io.mainstay.transactions.api.ScheduledJob;
+import io.vertx.core.http.HttpMethod;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/// `/api/v1/jobs`: manages jobs, which call a service on a schedule.
+///
+/// @param jobs `null` if this node does not run jobs
+public record JobCalls(@Nullable JobScheduler jobs) {
+
+    private static final int BODY_BYTES = 256 << 10;
+
+    private interface JobHandler {
+        void run(JobScheduler jobs, AdminRequest request) throws BadRequestException;
+    }
+
+    public List<AdminRoute> routes() {
+        return List.of(
+                route(HttpMethod.GET, "", AdminPermission.READ, JobCalls::list),
+                route(HttpMethod.PUT, "/{job}", AdminPermission.CHANGE, JobCalls::put),
+                route(HttpMethod.DELETE, "/{job}", AdminPermission.CHANGE, JobCalls::remove));
+    }
+
+    private AdminRoute route(
+            HttpMethod method, String subPath, AdminPermission permission, JobHandler handler) {
+        return new AdminRoute(
+                method,
+                "/api/v1/jobs" + subPath,
+                permission,
+                request -> {
+                    if (jobs == null) {
+                        request.respondError(
+                                503, "jobs", "jobs are not available on this node", "");
+                    } else {
+                        handler.run(jobs, request);
+                    }
+                });
+    }
+
+    private static void list(JobScheduler service, AdminRequest request) {
+        request.respond(
+                200, Map.of("items", service.all().stream().map(JobCalls::toJson).toList()));
+    }
+
+    private static Map<String, @Nullable Object> toJson(ScheduledJob job) {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        fields.put("name", job.name());
+        fields.put("schedule", job.schedule());
+        fields.put("zone", job.zone());
+        fields.put("target", job.target());
+        fields.put("payload", job.payload());
+        fields.put("next", job.nextMs() == ScheduledJob.NEVER ? null : formatTime(job.nextMs()));
+        fields.put("last", job.lastMs() == 0 ? null : formatTime(job.lastMs()));
+        fields.put("lastTransaction", job.lastGid());
+        return fields;
+    }
+
+    private static String formatTime(long unixMs) {
+        return Instant.ofEpochMilli(unixMs).toString();
+    }
+
+    private static void put(JobScheduler service, AdminRequest request) {
+        request.readBody(
+                BODY_BYTES,
+                body -> {
+                    ScheduledJob job =
+                            new ScheduledJob(
+                                    request.pathParam(0),
+                                    body.requiredString("schedule"),
+                                    body.string("zone", "UTC"),
+                                    body.requiredString("target"),
+                                    body.string("payload", "{}"),
+                                    request.principal().name(),
+                                    ScheduledJob.NEVER,
+                                    0,
+                                    "");
+                    body.rejectUnknownFields();
+                    service.put(job, auditedResponder(request, "job " + job.name()));
+                });
+    }
+
+    private static void remove(JobScheduler service, AdminRequest request) {
+        String name = request.pathParam(0);
+        service.remove(name, auditedResponder(request, "removal of job " + name));
+    }
+
+    /// Audits the request now, and returns a callback that audits the outcome and responds.
+    private static Consumer<JobOutcome> auditedResponder(AdminRequest request, String action) {
+        AdminAuditLog.log(request.principal(), action, "requested");
+        return request.onLoop(
+                outcome -> {
+                    // Omit the reason, which may quote a target URL with credentials.
+                    AdminAuditLog.log(
+                            request.principal(), action, outcome.getClass().getSimpleName());
+                    respond(request, outcome);
+                });
+    }
+
+    private static void respond(AdminRequest request, JobOutcome outcome) {
+        switch (outcome) {
+            case JobOutcome.Done _ -> request.respond(200, Map.of("name", request.pathParam(0)));
+            case JobOutcome.NotFound _ ->
+                    request.respondError(
+                            404, "no-job", "job not found: '" + request.pathParam(0) + "'", "");
+            case JobOutcome.Rejected(boolean passing, String reason) ->
+                    request.respondError(passing ? 503 : 400, "refused", reason, "");
+            case JobOutcome.Unknown(String reason) ->
+                    request.respondError(503, "UNKNOWN", reason, "a retry of the same request");
+        }
+    }
+}

@@ -1,0 +1,279 @@
+package io.mainstay.head.http.transactions;
+
+import io.mainstay.head.http.router.AdminAuditLog;
+import io.mainstay.head.http.router.AdminPermission;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.Position;
+import io.mainstay.transactions.api.TransactionKind;
+import io.mainstay.transactions.api.TransactionOutcome;
+import io.mainstay.transactions.api.TransactionStatus;
+import io.vertx.core.http.HttpMethod;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/// `/api/v1/transactions`: lets operators inspect and repair distributed transactions.
+public final class TransactionCalls {
+
+    private static final int DEFAULT_LIMIT = 100;
+    private static final int MAX_LIMIT = 1_000;
+    private static final int MAX_BODY_BYTES = 16 << 10;
+    private static final int MAX_REASON_LENGTH = 500;
+
+    private final @Nullable GlobalTransactionCoordinator transactions;
+
+    public TransactionCalls(@Nullable GlobalTransactionCoordinator transactions) {
+        this.transactions = transactions;
+    }
+
+    private interface TransactionHandler {
+        void run(GlobalTransactionCoordinator transactions, AdminRequest request)
+                throws BadRequestException;
+    }
+
+    public List<AdminRoute> routes() {
+        return List.of(
+                route(
+                        HttpMethod.GET,
+                        "/api/v1/transaction-differences",
+                        "",
+                        AdminPermission.READ,
+                        TransactionCalls::listDiscrepancies),
+                route(HttpMethod.GET, "", AdminPermission.READ, this::list),
+                route(HttpMethod.GET, "/{gid}", AdminPermission.READ, this::show),
+                operationRoute(OperatorAction.RETRY),
+                operationRoute(OperatorAction.COMPENSATE),
+                operationRoute(OperatorAction.SKIP),
+                operationRoute(OperatorAction.STOP));
+    }
+
+    private AdminRoute operationRoute(OperatorAction action) {
+        return route(
+                HttpMethod.POST,
+                "/{gid}/" + TransactionJson.lowerCaseName(action),
+                AdminPermission.CHANGE,
+                (service, request) -> operate(service, request, action));
+    }
+
+    private AdminRoute route(
+            HttpMethod method,
+            String subPath,
+            AdminPermission permission,
+            TransactionHandler handler) {
+        return route(method, "/api/v1/transactions", subPath, permission, handler);
+    }
+
+    private AdminRoute route(
+            HttpMethod method,
+            String path,
+            String subPath,
+            AdminPermission permission,
+            TransactionHandler handler) {
+        return new AdminRoute(
+                method,
+                path + subPath,
+                permission,
+                request -> {
+                    if (transactions == null) {
+                        request.respondError(
+                                503,
+                                "transactions",
+                                "transactions are not available on this node",
+                                "");
+                    } else {
+                        handler.run(transactions, request);
+                    }
+                });
+    }
+
+    private void list(GlobalTransactionCoordinator service, AdminRequest request)
+            throws BadRequestException {
+        Predicate<GlobalTransaction> filter = any -> true;
+        TransactionStatus status = queryEnum(request, "status", TransactionStatus.values());
+        if (status != null) {
+            filter = filter.and(each -> each.status() == status);
+        }
+        TransactionKind mode = queryEnum(request, "mode", TransactionKind.values());
+        if (mode != null) {
+            filter = filter.and(each -> TransactionKind.of(each) == mode);
+        }
+        String search = request.query("search", "");
+        if (!search.isEmpty()) {
+            filter = filter.and(each -> matchesSearch(each, search));
+        }
+        StateFilter state = queryEnum(request, "state", StateFilter.values());
+        if (state != null) {
+            filter = filter.and(state.test);
+        }
+        int limit = request.query("limit", DEFAULT_LIMIT, MAX_LIMIT);
+        List<GlobalTransaction> found =
+                service.list(filter, parseCursor(request.query("after", "")), limit);
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("items", found.stream().map(TransactionJson::summary).toList());
+        if (found.size() == limit) {
+            fields.put("next", found.getLast().createdMs() + "-" + found.getLast().gid());
+        }
+        request.respond(200, fields);
+    }
+
+    private static void listDiscrepancies(
+            GlobalTransactionCoordinator service, AdminRequest request) {
+        request.respond(
+                200,
+                Map.of(
+                        "items",
+                        service.discrepancies().stream()
+                                .map(
+                                        each ->
+                                                Map.of(
+                                                        "service", each.service(),
+                                                        "gid", each.gid(),
+                                                        "branch", each.branch(),
+                                                        "what", each.description()))
+                                .toList()));
+    }
+
+    /// The values of the `state` query parameter, which filters in addition to `status`.
+    private enum StateFilter {
+        OPEN(each -> !each.hasEnded()),
+        HELD_UP(GlobalTransaction::isStalled),
+        PARKED(GlobalTransaction::isParked);
+
+        private final Predicate<GlobalTransaction> test;
+
+        StateFilter(Predicate<GlobalTransaction> test) {
+            this.test = test;
+        }
+    }
+
+    private static boolean matchesSearch(GlobalTransaction each, String text) {
+        return each.gid().contains(text)
+                || each.note().contains(text)
+                || each.branches().stream()
+                        .anyMatch(
+                                branch ->
+                                        branch.forward().target().contains(text)
+                                                || branch.backward().target().contains(text));
+    }
+
+    /// Returns `null` if the parameter is missing.
+    private static <E extends Enum<E>> @Nullable E queryEnum(
+            AdminRequest request, String name, E[] values) throws BadRequestException {
+        String text = request.query(name, "");
+        if (text.isEmpty()) {
+            return null;
+        }
+        for (E value : values) {
+            if (TransactionJson.lowerCaseName(value).equals(text)) {
+                return value;
+            }
+        }
+        throw new BadRequestException(
+                name,
+                name + " has an invalid value: '" + text + "'",
+                Arrays.stream(values)
+                        .map(TransactionJson::lowerCaseName)
+                        .collect(Collectors.joining(", ")));
+    }
+
+    private static Position parseCursor(String text) throws BadRequestException {
+        if (text.isEmpty()) {
+            return Position.START;
+        }
+        int dash = text.indexOf('-');
+        try {
+            return new Position(
+                    Long.parseLong(text.substring(0, Math.max(0, dash))), text.substring(dash + 1));
+        } catch (NumberFormatException malformed) {
+            throw new BadRequestException(
+                    "after",
+                    "after has an invalid value: '" + text + "'",
+                    "the 'next' value of an earlier response");
+        }
+    }
+
+    private void show(GlobalTransactionCoordinator service, AdminRequest request) {
+        Optional<GlobalTransaction> found = service.find(request.pathParam(0));
+        if (found.isEmpty()) {
+            respondNotFound(request);
+        } else {
+            request.respond(200, TransactionJson.details(found.get()));
+        }
+    }
+
+    private static void respondNotFound(AdminRequest request) {
+        request.respondError(
+                404,
+                "not-found",
+                "transaction "
+                        + request.pathParam(0)
+                        + " not found: it never existed, or is no longer retained",
+                "");
+    }
+
+    private void operate(
+            GlobalTransactionCoordinator service, AdminRequest request, OperatorAction action) {
+        request.readBody(
+                MAX_BODY_BYTES,
+                body -> {
+                    String reason =
+                            action == OperatorAction.RETRY
+                                    ? body.string("reason", "")
+                                    : body.requiredString("reason");
+                    String branch =
+                            action == OperatorAction.SKIP ? body.requiredString("branch") : "";
+                    body.rejectUnknownFields();
+                    if (reason.length() > MAX_REASON_LENGTH) {
+                        throw new BadRequestException(
+                                "reason",
+                                "reason is too long: " + reason.length() + " characters",
+                                "at most " + MAX_REASON_LENGTH);
+                    }
+                    String user = request.principal().displayName();
+                    service.operate(
+                            request.pathParam(0),
+                            new OperatorRequest(action, branch, user, reason),
+                            request.onLoop(
+                                    outcome -> {
+                                        AdminAuditLog.log(
+                                                request.principal(),
+                                                TransactionJson.lowerCaseName(action)
+                                                        + " of transaction "
+                                                        + request.pathParam(0),
+                                                outcome.getClass().getSimpleName());
+                                        respond(request, outcome);
+                                    }));
+                });
+    }
+
+    private static void respond(AdminRequest request, TransactionOutcome outcome) {
+        switch (outcome) {
+            case TransactionOutcome.Done(var transaction) ->
+                    request.respond(200, TransactionJson.details(transaction));
+            case TransactionOutcome.NotFound() -> respondNotFound(request);
+            case TransactionOutcome.Conflict(var _, String why) ->
+                    request.respondError(409, "status", why, "");
+            case TransactionOutcome.Rejected(var reason, String why) ->
+                    request.respondError(
+                            reason == TransactionOutcome.Reason.INVALID ? 400 : 503,
+                            "refused",
+                            why,
+                            "");
+            case TransactionOutcome.Unknown(String why) ->
+                    request.respondError(503, "unknown", why, "");
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package io.mainstay.head.http.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.access.api.Role;
+import io.mainstay.gateway.plan.Clause;
+import io.mainstay.head.base.ClientPrincipal;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+
+class RouteRedactorTest {
+
+    @Test
+    void readOnlyUserSeesNamesButNoValues() {
+        RouteRedactor veil = RouteRedactor.of(new ClientPrincipal("ann", Role.VIEWER));
+        assertThat(veil.redactFilter(Clause.of("SetRequestHeader=X-Key, s3cret")))
+                .isEqualTo("SetRequestHeader=X-Key,***");
+        assertThat(
+                        veil.redactFilter(
+                                Clause.of("AddRequestHeadersIfNotPresent=X-Key:s3cret,X-B:s3cret")))
+                .isEqualTo("AddRequestHeadersIfNotPresent=***,***");
+        LinkedHashMap<String, String> named = new LinkedHashMap<>();
+        named.put("value", "s3cret");
+        named.put("name", "X-Key");
+        assertThat(veil.redactFilter(new Clause("AddRequestHeader", named)))
+                .isEqualTo("AddRequestHeader=value: ***, name: X-Key");
+        assertThat(veil.redactFilter(Clause.of("StripPrefix=1"))).isEqualTo("StripPrefix=1");
+        assertThat(
+                        veil.redactChanges(
+                                List.of("+ X-Key: s3cret", "+ GET /orders?key=s3cret", "- GET /a")))
+                .containsExactly("+ X-Key: ***", "+ GET /orders?***", "- GET /a");
+    }
+
+    @Test
+    void userWhoCanChangeRoutesSeesValues() {
+        RouteRedactor veil = RouteRedactor.of(new ClientPrincipal("root", Role.OPERATOR));
+        assertThat(veil.redactFilter(Clause.of("SetRequestHeader=X-Key,s3cret")))
+                .isEqualTo("SetRequestHeader=X-Key,s3cret");
+        assertThat(veil.redactQuery("http://a/?key=s3cret")).isEqualTo("http://a/?key=s3cret");
+    }
+}
