@@ -52,6 +52,10 @@ public final class NodeOverview {
         this.startedNanos = clock.nanoTime();
     }
 
+    Map<String, String> addresses() {
+        return addresses.get();
+    }
+
     Map<String, Object> report() {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("node", nodeId);

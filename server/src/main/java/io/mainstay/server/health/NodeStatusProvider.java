@@ -37,6 +37,11 @@ public record NodeStatusProvider(
     }
 
     @Override
+    public Map<String, String> addresses() {
+        return nodeOverview.addresses();
+    }
+
+    @Override
     public Map<String, Object> history(long lastMs, long stepMs) {
         return nodeHistory.query(lastMs, stepMs);
     }

@@ -12,6 +12,9 @@ public interface NodeStatus {
     /// Returns named stats, computed on each call: strings, numbers, and maps and lists of them.
     Map<String, Object> overview();
 
+    /// Returns the URL of each listener, by name.
+    Map<String, String> addresses();
+
     /// Returns recorded time series and events by name.
     ///
     /// @param lastMs the time range up to now, at most a day

@@ -1,49 +1,18 @@
 package io.mainstay.head.http;
 
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessLimits;
 import io.mainstay.access.api.AuthPort;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.base.PortAuthenticator;
-import io.mainstay.head.http.access.AccessCalls;
-import io.mainstay.head.http.access.CredentialCalls;
-import io.mainstay.head.http.access.UserCalls;
-import io.mainstay.head.http.cluster.ClusterCalls;
-import io.mainstay.head.http.coordination.BarrierCalls;
-import io.mainstay.head.http.coordination.BloomFilterCalls;
-import io.mainstay.head.http.coordination.CacheCalls;
-import io.mainstay.head.http.coordination.CoordinationRouteFactory;
-import io.mainstay.head.http.coordination.CoordinationSessionCalls;
-import io.mainstay.head.http.coordination.GroupMembershipCalls;
-import io.mainstay.head.http.coordination.IdCalls;
-import io.mainstay.head.http.coordination.LockAndCounterCalls;
-import io.mainstay.head.http.coordination.ZnodeCalls;
-import io.mainstay.head.http.coordination.ZnodeTransferCalls;
-import io.mainstay.head.http.coordination.ZooKeeperAdminServerCalls;
-import io.mainstay.head.http.gateway.GatewayCalls;
-import io.mainstay.head.http.messaging.ConnectionCalls;
-import io.mainstay.head.http.messaging.DefinitionCalls;
-import io.mainstay.head.http.messaging.LimitCalls;
-import io.mainstay.head.http.messaging.MessageCalls;
-import io.mainstay.head.http.messaging.MessagingCallSupport;
-import io.mainstay.head.http.messaging.QueueCalls;
-import io.mainstay.head.http.messaging.TopologyCalls;
-import io.mainstay.head.http.node.BackupCalls;
-import io.mainstay.head.http.node.NodeCalls;
-import io.mainstay.head.http.registry.RegistryCalls;
-import io.mainstay.head.http.registry.RegistryEventStreams;
-import io.mainstay.head.http.registry.SubscriberCalls;
+import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminJson;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
-import io.mainstay.head.http.router.AdminServices;
 import io.mainstay.head.http.router.BadRequestException;
-import io.mainstay.head.http.topics.ConsumerGroupAdminCalls;
-import io.mainstay.head.http.topics.TopicAdminCalls;
-import io.mainstay.head.http.transactions.JobCalls;
-import io.mainstay.head.http.transactions.TransactionCalls;
-import io.mainstay.head.web.CounterRateTracker;
+import io.mainstay.head.http.router.PortAccess;
 import io.mainstay.head.web.HostHeaderCheck;
 import io.mainstay.head.web.HttpAuthGate;
 import io.mainstay.head.web.PathSegments;
@@ -51,7 +20,6 @@ import io.mainstay.head.web.PublicUrl;
 import io.mainstay.head.web.RouteTable;
 import io.mainstay.head.web.RouteTable.Match;
 import io.mainstay.head.web.WebServerConfig;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -75,7 +43,9 @@ final class AdminCalls implements Handler<HttpServerRequest> {
     private static final String GUEST_DENIED_MESSAGE =
             "User 'guest' can connect only from this machine, which cannot be verified behind a proxy. Sign in as another user.";
 
-    private final AdminServices services;
+    private final AdminContext context;
+    private final AccessControl access;
+    private final PortAccess ports;
     private final ConsoleFiles console;
     private final HttpAuthGate gate;
     private final HostHeaderCheck hosts;
@@ -84,101 +54,31 @@ final class AdminCalls implements Handler<HttpServerRequest> {
     private final boolean tls;
 
     AdminCalls(
-            AdminServices services,
+            AdminContext context,
             ConsoleFiles console,
             Authenticator authenticator,
             WebServerConfig web) {
         this.console = console;
-        this.services = services;
+        this.context = context;
+        this.access = context.get(AccessControl.class);
+        this.ports = context.ports();
         this.gate =
                 new HttpAuthGate(
                         new PortAuthenticator(
-                                authenticator,
-                                () -> AccessCalls.requiresAuth(services, AuthPort.HTTP),
-                                true),
+                                authenticator, () -> ports.requiresAuth(AuthPort.HTTP), true),
                         AdminCalls::challenge);
-        this.hosts = HostHeaderCheck.of(web.host(), services.loopback());
+        this.hosts = HostHeaderCheck.of(web.host(), context.loopback());
         this.sessions =
-                new ConsoleSessionStore(
-                        services.access(), services.clock(), web.isTls(), services.publicUrl());
+                new ConsoleSessionStore(access, context.clock(), web.isTls(), context.publicUrl());
         this.tls = web.isTls();
-        List<AdminRoute> all = new ArrayList<>();
-        all.addAll(new NodeCalls(services).routes());
-        all.addAll(new BackupCalls(services.backup()).routes());
-        all.addAll(new ClusterCalls(services.cluster()).routes());
-        all.addAll(
-                new ConsoleSessionCalls(services.access(), sessions, services.publicUrl() != null)
-                        .routes());
-        all.addAll(new CredentialCalls(services.access()).routes());
-        RegistryEventStreams events =
-                new RegistryEventStreams(
-                        services.registry(),
-                        (principal, namespace) ->
-                                isStillAuthorized(principal, namespace, services));
-        all.addAll(new AccessCalls(services).routes());
-        all.addAll(new RegistryCalls(services.registry(), events).routes());
-        all.addAll(new SubscriberCalls(services.push()).routes());
-        GlobalTransactionCoordinator transactions = services.transactions();
-        all.addAll(new TransactionCalls(transactions).routes());
-        all.addAll(new JobCalls(transactions == null ? null : transactions.jobs()).routes());
-        MessagingCallSupport messaging = new MessagingCallSupport(services.messaging());
-        all.addAll(
-                new UserCalls(
-                                services.access(),
-                                !services.loopback(),
-                                services.messaging(),
-                                () -> AccessCalls.portsClosedByNewUser(services))
-                        .routes());
-        all.addAll(TopologyCalls.routes(messaging, services.access()));
-        all.addAll(new LimitCalls(services.access()).routes(messaging));
-        CounterRateTracker rates = new CounterRateTracker(services.clock());
-        all.addAll(new QueueCalls(rates).routes(messaging));
-        all.addAll(MessageCalls.routes(messaging, services.alarm()));
-        all.addAll(new ConnectionCalls(rates).routes(messaging));
-        all.addAll(new DefinitionCalls(services).routes());
-        all.addAll(
-                new GatewayCalls(services.gateway(), services.registry(), services.clock())
-                        .routes());
-        all.addAll(new TopicAdminCalls(services.logs()).routes());
-        all.addAll(new ConsumerGroupAdminCalls(services.logs(), services.groups()).routes());
-        CoordinationRouteFactory coordination = new CoordinationRouteFactory(services.trees());
-        all.addAll(new ZnodeCalls().routes(coordination));
-        all.addAll(new ZnodeTransferCalls().routes(coordination));
-        all.addAll(new LockAndCounterCalls().routes(coordination));
-        all.addAll(new BarrierCalls().routes(coordination));
-        all.addAll(new GroupMembershipCalls().routes(coordination));
-        all.addAll(new IdCalls().routes(coordination));
-        all.addAll(new BloomFilterCalls().routes(coordination));
-        all.addAll(new CacheCalls().routes(coordination));
-        all.addAll(new CoordinationSessionCalls(services.serverCommands()).routes(coordination));
-        all.addAll(new ZooKeeperAdminServerCalls(services.serverCommands()).routes());
+        List<AdminRoute> all = new ArrayList<>(AdminModules.routes(context));
+        all.addAll(new ConsoleSessionCalls(access, sessions, context.publicUrl() != null).routes());
         this.routes = new RouteTable<>(all);
     }
 
     /// Returns all routes of the admin API.
     List<AdminRoute> routes() {
         return routes.routes();
-    }
-
-    /// Re-checks whether a principal that was authorized earlier can still read the namespace.
-    private static boolean isStillAuthorized(
-            ClientPrincipal principal, String namespace, AdminServices services) {
-        return principal.name().isEmpty()
-                ? !AccessCalls.requiresAuth(services, AuthPort.HTTP)
-                : services.access()
-                        .user(principal.name())
-                        .map(
-                                user ->
-                                        new ClientPrincipal(
-                                                user.name(), user.role(), user.namespaces()))
-                        .filter(
-                                current ->
-                                        AdminPermission.READ_NAMESPACE.isGrantedTo(current.role()))
-                        .filter(
-                                current ->
-                                        AdminPermission.READ_NAMESPACE.appliesIn(
-                                                current, namespace))
-                        .isPresent();
     }
 
     @Override
@@ -207,7 +107,7 @@ final class AdminCalls implements Handler<HttpServerRequest> {
     }
 
     private boolean isPublicHost(HttpServerRequest request) {
-        PublicUrl publicUrl = services.publicUrl();
+        PublicUrl publicUrl = context.publicUrl();
         return publicUrl != null && publicUrl.isHostOf(request);
     }
 
@@ -251,7 +151,7 @@ final class AdminCalls implements Handler<HttpServerRequest> {
             boolean bySession,
             @Nullable AdminRoute route,
             List<String> parts) {
-        if (services.publicUrl() != null && principal.name().equals(AccessLimits.GUEST)) {
+        if (context.publicUrl() != null && principal.name().equals(AccessLimits.GUEST)) {
             challenge(request, 401, GUEST_DENIED_MESSAGE);
         } else if (request.method() != HttpMethod.GET && isCrossSite(request, bySession)) {
             AdminJson.sendError(
@@ -288,10 +188,10 @@ final class AdminCalls implements Handler<HttpServerRequest> {
     /// Data that another port exposes only to authenticated users requires a user here too, even if
     /// this port is open.
     private boolean requiresUser(AdminRoute route, List<String> parts) {
-        return route.requiresUserIfAny() && services.access().isAuthRequired()
+        return route.requiresUserIfAny() && access.isAuthRequired()
                 || route.isCoordinationRoute()
-                        && !ZooKeeperAdminServerCalls.isProbe(parts)
-                        && AccessCalls.requiresAuth(services, AuthPort.ZOOKEEPER);
+                        && !AdminRoute.isZooKeeperProbe(parts)
+                        && ports.requiresAuth(AuthPort.ZOOKEEPER);
     }
 
     private static void invoke(AdminRoute route, AdminRequest request) {
@@ -334,7 +234,7 @@ final class AdminCalls implements Handler<HttpServerRequest> {
     private boolean isCrossSite(HttpServerRequest request, boolean bySession) {
         String origin = request.getHeader("Origin");
         if (origin != null) {
-            PublicUrl publicUrl = services.publicUrl();
+            PublicUrl publicUrl = context.publicUrl();
             return !(publicUrl != null && origin.equals(publicUrl.origin()))
                     && !origin.equals((tls ? "https://" : "http://") + request.getHeader("Host"));
         }

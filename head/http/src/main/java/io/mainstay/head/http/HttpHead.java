@@ -4,7 +4,7 @@ import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.PortUnavailableException;
-import io.mainstay.head.http.router.AdminServices;
+import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.web.WebServer;
 import io.mainstay.head.web.WebServerConfig;
 import io.vertx.core.Vertx;
@@ -29,12 +29,12 @@ public final class HttpHead implements Head {
     /// @param vertx the node's event loops; owned by the caller
     public static HttpHead start(
             WebServerConfig web,
-            AdminServices services,
+            AdminContext context,
             ConsoleFiles console,
             Authenticator authenticator,
             Vertx vertx)
             throws PortUnavailableException {
-        AdminCalls calls = new AdminCalls(services, console, authenticator, web);
+        AdminCalls calls = new AdminCalls(context, console, authenticator, web);
         WebServer server = WebServer.start(vertx, 1, web, calls);
         return new HttpHead(server, web.endpoint(server.port()));
     }

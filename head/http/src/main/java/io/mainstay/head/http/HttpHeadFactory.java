@@ -6,27 +6,13 @@ import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.console.ConsolePage;
-import io.mainstay.coordination.api.CoordinationTrees;
-import io.mainstay.gateway.api.Gateway;
-import io.mainstay.head.base.BrokerDefinitions;
-import io.mainstay.head.base.ClusterAdmin;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
-import io.mainstay.head.base.NodeBackup;
-import io.mainstay.head.base.NodeStatus;
-import io.mainstay.head.base.ZooKeeperAdminCommands;
-import io.mainstay.head.http.router.AdminServices;
+import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.web.PublicUrl;
 import io.mainstay.head.web.WebServerConfig;
-import io.mainstay.messaging.api.Messaging;
-import io.mainstay.messaging.api.PublishAlarm;
-import io.mainstay.registry.api.ServiceRegistry;
-import io.mainstay.registry.push.PushEngine;
-import io.mainstay.topics.api.ConsumerGroupAdmin;
-import io.mainstay.topics.api.TopicStore;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.vertx.core.Vertx;
 
 import org.jspecify.annotations.Nullable;
@@ -76,36 +62,16 @@ public final class HttpHeadFactory implements HeadFactory {
     @Override
     public Head start(HeadContext context) throws IOException {
         var services = context.services();
-        NodeStatus node = services.get(NodeStatus.class);
+
         PublicUrl publicUrl = publicUrl(context.settings());
         if (publicUrl != null && !services.get(AccessControl.class).isAuthRequired()) {
             throw new IOException(
                     PUBLIC_URL
                             + " is set, so other machines can reach the console, but no users exist yet. Run 'mainstay user init' once with the same --data, --config and -X options to create the user admin and print its password, then start the node again.");
         }
-        AdminServices admin =
-                new AdminServices(
-                        services.get(ServiceRegistry.class),
-                        services.get(PushEngine.class),
-                        services.get(AccessControl.class),
-                        node::overview,
-                        node::isReady,
-                        node::metrics,
-                        context.platform().clock(),
-                        context.loopback(),
-                        services.get(PublishAlarm.class)::activeReason,
-                        services.find(Messaging.class).orElse(null),
-                        services.find(BrokerDefinitions.class).orElse(null),
-                        node::history,
-                        publicUrl,
-                        services.find(Gateway.class).orElse(null),
-                        services.find(NodeBackup.class).orElse(null),
-                        services.find(GlobalTransactionCoordinator.class).orElse(null),
-                        services.find(TopicStore.class).orElse(null),
-                        services.find(ConsumerGroupAdmin.class).orElse(null),
-                        services.find(ClusterAdmin.class).orElse(null),
-                        services.find(CoordinationTrees.class).orElse(null),
-                        () -> services.find(ZooKeeperAdminCommands.class).orElse(null));
+        AdminContext admin =
+                new AdminContext(
+                        services, context.platform().clock(), context.loopback(), publicUrl);
         return HttpHead.start(
                 WebServerConfig.of(context, PORT),
                 admin,

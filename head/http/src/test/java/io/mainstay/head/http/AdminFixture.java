@@ -1,10 +1,16 @@
 package io.mainstay.head.http;
 
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.service.AccessService;
 import io.mainstay.access.state.AccessMachine;
+import io.mainstay.common.NodeServices;
 import io.mainstay.head.base.AccessAuthenticator;
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.BrokerDefinitions;
 import io.mainstay.head.base.NodeBackup;
-import io.mainstay.head.http.router.AdminServices;
+import io.mainstay.head.base.NodeStatus;
+import io.mainstay.head.http.router.AdminContext;
+import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.web.HttpEventLoops;
 import io.mainstay.head.web.PublicUrl;
 import io.mainstay.head.web.WebServerConfig;
@@ -14,12 +20,16 @@ import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
+import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.PublishAlarm;
 import io.mainstay.messaging.service.MessagingService;
 import io.mainstay.messaging.topology.service.TopologyService;
 import io.mainstay.messaging.topology.state.TopologyMachine;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.lease.InstanceProbe;
+import io.mainstay.registry.push.PushEngine;
 import io.mainstay.registry.service.RegistryConfig;
 import io.mainstay.registry.service.RegistryGroups;
 import io.mainstay.registry.service.RegistryService;
@@ -45,7 +55,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -71,6 +80,7 @@ public final class AdminFixture implements AutoCloseable {
     private final HttpClient client = HttpClient.newHttpClient();
     private final SegmentedJournal journal;
     private final RaftGroups groups;
+    private final AdminContext context;
     private final HttpHead head;
 
     /// An HTTP response; the body is null if it is not JSON.
@@ -107,7 +117,8 @@ public final class AdminFixture implements AutoCloseable {
     }
 
     /// @param publicUrl the URL of a simulated reverse proxy
-    public AdminFixture(Path directory, boolean loopback, @Nullable PublicUrl publicUrl) throws Exception {
+    public AdminFixture(Path directory, boolean loopback, @Nullable PublicUrl publicUrl)
+            throws Exception {
         Platform platform = RealPlatform.at(directory);
         journal = SegmentedJournal.open(new JournalConfig(1 << 20, 0), platform);
         AtomicReference<RaftGroups> opened = new AtomicReference<>();
@@ -148,42 +159,51 @@ public final class AdminFixture implements AutoCloseable {
         if (!messaging.start(groups, topology, topologyMachine::addWatcher, TIMEOUT)) {
             throw new AssertionError("messaging did not start");
         }
+        NodeServices services = new NodeServices();
+        services.register(ServiceRegistry.class, registry);
+        services.register(PushEngine.class, registry.pushEngine());
+        services.register(AccessControl.class, access);
+        services.register(Messaging.class, messaging);
+        services.register(BrokerDefinitions.class, definitions);
+        services.register(NodeStatus.class, new StubNodeStatus());
+        services.register(PublishAlarm.class, new SettableAlarm());
+        services.register(NodeBackup.class, (to, ended) -> backup.write(to, ended));
+        context = new AdminContext(services, platform.clock(), loopback, publicUrl);
         head =
                 HttpHead.start(
                         WebServerConfig.plain("http", "127.0.0.1", 0),
-                        new AdminServices(
-                                registry,
-                                registry.pushEngine(),
-                                access,
-                                () -> Map.of("node", "n"),
-                                () -> true,
-                                () -> "up 1\n",
-                                platform.clock(),
-                                loopback,
-                                () -> alarm,
-                                messaging,
-                                definitions,
-                                (lastMs, stepMs) ->
-                                        Map.of(
-                                                "lastMs",
-                                                lastMs,
-                                                "stepMs",
-                                                stepMs,
-                                                "series",
-                                                Map.of("ready", 1, "beatsPerSecond", 2)),
-                                publicUrl,
-                                null,
-                                (to, ended) -> backup.write(to, ended),
-                                null,
-                                null,
-                                null,
-                                null,
-                                null,
-                                () -> null),
+                        context,
                         ConsoleFiles.load("some-page"),
                         new AccessAuthenticator(access, !loopback),
                         vertx);
         registry.onListenersOpened();
+    }
+
+    private final class SettableAlarm implements PublishAlarm {
+        @Override
+        public boolean isBlocked() {
+            return !alarm.isEmpty();
+        }
+
+        @Override
+        public String reason() {
+            return alarm;
+        }
+
+        @Override
+        public void addListener(Runnable listener) {
+            // The admin API reads the alarm for each request.
+        }
+    }
+
+    /// Returns all routes that the head serves.
+    List<AdminRoute> routes() {
+        return new AdminCalls(
+                        context,
+                        ConsoleFiles.none(),
+                        Authenticator.allowAll(),
+                        WebServerConfig.plain("http", "127.0.0.1", 0))
+                .routes();
     }
 
     public int port() {
@@ -240,7 +260,8 @@ public final class AdminFixture implements AutoCloseable {
     }
 
     /// @param path relative to `/api/v1`, or absolute if it starts with two slashes
-    public Response send(String method, String path, String body, String... headers) throws Exception {
+    public Response send(String method, String path, String body, String... headers)
+            throws Exception {
         String url = base() + (path.startsWith("//") ? path.substring(1) : "/api/v1" + path);
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(URI.create(url))

@@ -2,10 +2,6 @@ package io.mainstay.head.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.http.router.AdminServices;
-import io.mainstay.head.web.WebServerConfig;
-
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,22 +58,8 @@ class OpenApiTest {
 
     @Test
     void describedRoutesMatchImplementedRoutes() {
-        AdminCalls code =
-                new AdminCalls(
-                        new AdminServices(
-                                api.registry,
-                                api.registry.pushEngine(),
-                                api.access,
-                                Map::of,
-                                () -> true,
-                                () -> "",
-                                new io.mainstay.platform.sim.SimClock(0),
-                                true),
-                        ConsoleFiles.none(),
-                        Authenticator.allowAll(),
-                        WebServerConfig.plain("http", "127.0.0.1", 0));
         TreeSet<String> dispatched = new TreeSet<>();
-        code.routes()
+        api.routes()
                 .forEach(
                         route ->
                                 dispatched.add(

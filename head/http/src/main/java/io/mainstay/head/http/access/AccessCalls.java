@@ -3,16 +3,17 @@ package io.mainstay.head.http.access;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.AuthPort;
-import io.mainstay.access.api.PortAuthPolicy;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
-import io.mainstay.head.http.router.AdminServices;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.PortAccess;
 import io.mainstay.messaging.api.ClientConnections.ClientConnection;
+import io.mainstay.messaging.api.Messaging;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstancesView;
+import io.mainstay.registry.api.ServiceRegistry;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -28,67 +29,40 @@ import java.util.stream.Collectors;
 
 /// `/api/v1/access`: shows which ports require authentication and which clients use the open ones,
 /// and closes or opens a port by name. A closed port requires credentials.
-public final class AccessCalls {
+final class AccessCalls {
 
     private static final int BODY_BYTES = 4 << 10;
     private static final int MAX_CLIENTS = 1_000;
     private static final String PATH = "/api/v1/access";
-    private static final String MESSAGING = "messaging";
-    public static final String USERS = "users";
 
-    /// Heads that require credentials as soon as any user exists, and cannot be closed by name.
-    public static final List<String> HEADS_CLOSED_BY_USERS = List.of("kafka", "dtm", "dtm-grpc", "seata");
+    private final AccessControl access;
+    private final PortAccess ports;
+    private final ServiceRegistry registry;
+    private final @Nullable Messaging messaging;
 
-    public static final String ANY_LOCAL_CLIENT = "everybody on this machine";
-
-    private final AdminServices services;
-
-    public AccessCalls(AdminServices services) {
-        this.services = services;
+    /// @param messaging `null` if this node serves no messaging
+    AccessCalls(
+            AccessControl access,
+            PortAccess ports,
+            ServiceRegistry registry,
+            @Nullable Messaging messaging) {
+        this.access = access;
+        this.ports = ports;
+        this.registry = registry;
+        this.messaging = messaging;
     }
 
-    public List<AdminRoute> routes() {
+    List<AdminRoute> routes() {
         return List.of(
                 new AdminRoute(HttpMethod.GET, PATH, AdminPermission.READ, this::show),
                 new AdminRoute(HttpMethod.PUT, PATH, AdminPermission.ADMINISTER, this::update));
     }
 
-    /// Returns whether a port requires credentials. Every port does if the node is not bound to
-    /// loopback, regardless of configuration. The HTTP port also does behind a proxy, which makes
-    /// every client appear local.
-    public static boolean requiresAuth(AdminServices services, AuthPort port) {
-        return !services.loopback()
-                || (port == AuthPort.HTTP && services.publicUrl() != null)
-                || services.access().portPolicy().closed().contains(port);
-    }
-
-    /// Describes who can connect to each port, keyed by port name.
-    ///
-    /// @param heads the addresses of the listening heads, by name
-    public static Map<String, String> accessByPort(AdminServices services, @Nullable Object heads) {
-        Map<String, String> accessByPort = new LinkedHashMap<>();
-        for (AuthPort port : AuthPort.values()) {
-            accessByPort.put(
-                    port.externalName(), requiresAuth(services, port) ? USERS : ANY_LOCAL_CLIENT);
-        }
-        boolean users = !services.loopback() || services.access().isAuthRequired();
-        accessByPort.put(MESSAGING, users ? USERS : "guest on this machine");
-        if (heads instanceof Map<?, ?> addresses) {
-            for (String head : HEADS_CLOSED_BY_USERS) {
-                if (addresses.containsKey(head)) {
-                    accessByPort.put(
-                            head, services.access().isAuthRequired() ? USERS : ANY_LOCAL_CLIENT);
-                }
-            }
-        }
-        return accessByPort;
-    }
-
     private void show(AdminRequest request) {
-        AccessControl access = services.access();
+
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("users", access.isAuthRequired());
-        fields.put("openTo", accessByPort(services, services.overview().get().get("addresses")));
+        fields.put("openTo", ports.describe());
         fields.put(
                 "keptOpen",
                 access.portPolicy().keptOpen().stream()
@@ -103,27 +77,26 @@ public final class AccessCalls {
     /// so some of these clients may already send valid ones.
     private List<Map<String, Object>> unauthenticatedClients(AdminRequest request) {
         Map<String, Map<String, Integer>> counts = new TreeMap<>();
-        for (String namespace : services.registry().namespaces()) {
+        for (String namespace : registry.namespaces()) {
             if (!request.principal().canAccess(namespace)) {
                 continue;
             }
-            for (ServiceInstancesView service :
-                    services.registry().view(namespace).services().values()) {
+            for (ServiceInstancesView service : registry.view(namespace).services().values()) {
                 String name =
                         namespace.equals(InstanceKey.DEFAULT_NAMESPACE)
                                 ? service.service()
                                 : namespace + "/" + service.service();
                 for (RegisteredInstance instance : service.instances()) {
                     AuthPort port = portOf(instance);
-                    if (!requiresAuth(services, port)) {
+                    if (!ports.requiresAuth(port)) {
                         count(counts, port.externalName(), name);
                     }
                 }
             }
         }
-        if (services.messaging() != null && !services.access().isAuthRequired()) {
-            for (ClientConnection connection : services.messaging().clients().connections()) {
-                count(counts, MESSAGING, connection.info().user());
+        if (messaging != null && !access.isAuthRequired()) {
+            for (ClientConnection connection : messaging.clients().connections()) {
+                count(counts, PortAccess.MESSAGING, connection.info().user());
             }
         }
         List<Map<String, Object>> clients = new ArrayList<>();
@@ -161,18 +134,17 @@ public final class AccessCalls {
                                 "body", "specify exactly one of 'close' and 'open'", "close, open");
                     }
                     if (close != null) {
-                        List<AuthPort> ports = parsePorts(close);
-                        services.access().closePorts(ports, responder(request, "closed", ports));
+                        List<AuthPort> requested = parsePorts(close);
+                        access.closePorts(requested, responder(request, "closed", requested));
                     } else if (open != null) {
                         open(request, parsePorts(open));
                     }
                 });
     }
 
-    private void open(AdminRequest request, List<AuthPort> ports) {
-        boolean proxied = services.publicUrl() != null && ports.contains(AuthPort.HTTP);
-        if (services.loopback() && !proxied) {
-            services.access().openPorts(ports, responder(request, "open", ports));
+    private void open(AdminRequest request, List<AuthPort> requested) {
+        if (requested.stream().noneMatch(ports::isExposed)) {
+            access.openPorts(requested, responder(request, "open", requested));
         } else {
             request.respondError(
                     409,
@@ -211,17 +183,5 @@ public final class AccessCalls {
         return Arrays.stream(AuthPort.values())
                 .map(AuthPort::externalName)
                 .collect(Collectors.joining(", "));
-    }
-
-    /// Returns the open ports that creating a non-CLIENT user would close, for the response to that
-    /// request.
-    public static List<String> portsClosedByNewUser(AdminServices services) {
-        PortAuthPolicy current = services.access().portPolicy();
-        return services.loopback()
-                ? current.closeAll().closed().stream()
-                        .filter(port -> !current.closed().contains(port))
-                        .map(AuthPort::externalName)
-                        .toList()
-                : List.of();
     }
 }

@@ -16,7 +16,7 @@ import java.util.Map;
 
 /// `/api/v1/users/{user}/password` and `…/tokens/{label}`: sets passwords and manages tokens. A
 /// generated secret is returned once, in the response, and can never be read again.
-public final class CredentialCalls {
+final class CredentialCalls {
 
     private static final int BODY_BYTES = 4 << 10;
     private static final String USER = "/api/v1/users/{user}";
@@ -24,11 +24,11 @@ public final class CredentialCalls {
 
     private final AccessControl access;
 
-    public CredentialCalls(AccessControl access) {
+    CredentialCalls(AccessControl access) {
         this.access = access;
     }
 
-    public List<AdminRoute> routes() {
+    List<AdminRoute> routes() {
         return List.of(
                 new AdminRoute(
                         HttpMethod.PUT,

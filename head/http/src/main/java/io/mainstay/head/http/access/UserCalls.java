@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 
 /// `/api/v1/users` and `/api/v1/users/{user}`: manages users. A generated password is returned
 /// once, in the response, and can never be read again.
-public final class UserCalls {
+final class UserCalls {
 
     private static final int BODY_BYTES = 4 << 10;
     private static final String USERS = "/api/v1/users";
@@ -39,7 +39,7 @@ public final class UserCalls {
     ///     clients
     /// @param messaging holds the users' messaging permissions and limits; `null` without messaging
     /// @param portsClosedByNewUser the open ports that creating a non-CLIENT user closes
-    public UserCalls(
+    UserCalls(
             AccessControl access,
             boolean protectLastUser,
             @Nullable Messaging messaging,
@@ -50,7 +50,7 @@ public final class UserCalls {
         this.messaging = messaging;
     }
 
-    public List<AdminRoute> routes() {
+    List<AdminRoute> routes() {
         return List.of(
                 new AdminRoute(HttpMethod.GET, USERS, AdminPermission.ADMINISTER, this::list),
                 new AdminRoute(HttpMethod.GET, USER, AdminPermission.ADMINISTER, this::show),

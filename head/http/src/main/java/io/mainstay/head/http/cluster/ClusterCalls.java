@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 
 /// `/api/v1/cluster`: shows the cluster and manages its membership, leaders, replicas, CA and
 /// upgrades.
-public final class ClusterCalls {
+final class ClusterCalls {
 
     private static final int BODY_BYTES = 4 << 10;
     private static final String PATH = "/api/v1/cluster";
@@ -36,11 +36,11 @@ public final class ClusterCalls {
     private final @Nullable ClusterAdmin cluster;
 
     /// @param cluster `null` if this node knows of no cluster
-    public ClusterCalls(@Nullable ClusterAdmin cluster) {
+    ClusterCalls(@Nullable ClusterAdmin cluster) {
         this.cluster = cluster;
     }
 
-    public List<AdminRoute> routes() {
+    List<AdminRoute> routes() {
         return List.of(
                 new AdminRoute(
                         HttpMethod.GET,

@@ -12,12 +12,12 @@ import java.util.List;
 /// `/api/v1/coordination/barriers`: barriers, at which clients with coordination (ZooKeeper)
 /// sessions wait until a given number of them have entered. A barrier is stored as a lock whose
 /// name starts with `barrier:`.
-public final class BarrierCalls {
+final class BarrierCalls {
 
     private static final int MAX_MEMBERS = 10_000;
     private static final String BARRIER_PREFIX = "barrier:";
 
-    public List<AdminRoute> routes(CoordinationRouteFactory factory) {
+    List<AdminRoute> routes(CoordinationRouteFactory factory) {
         return List.of(
                 factory.route(
                         HttpMethod.PUT,

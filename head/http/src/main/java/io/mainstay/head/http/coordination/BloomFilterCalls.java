@@ -14,12 +14,12 @@ import java.util.List;
 import java.util.Map;
 
 /// `/api/v1/coordination/filters`: Bloom filters.
-public final class BloomFilterCalls {
+final class BloomFilterCalls {
 
     private static final int BODY_BYTES = 1 << 20;
     private static final int DEFAULT_EXPECTED_KEYS = 100_000;
 
-    public List<AdminRoute> routes(CoordinationRouteFactory factory) {
+    List<AdminRoute> routes(CoordinationRouteFactory factory) {
         return List.of(
                 factory.route(
                         HttpMethod.GET, "filters", AdminPermission.READ, BloomFilterCalls::list),

@@ -20,7 +20,7 @@ import java.util.Map;
 
 /// `/api/v1/coordination/caches`: shared caches, where one client loads a missing key while the
 /// others wait.
-public final class CacheCalls {
+final class CacheCalls {
 
     /// A JSON escape can take six bytes per character.
     private static final int BODY_BYTES = 6 * SharedCaches.MAX_VALUE_BYTES;
@@ -31,7 +31,7 @@ public final class CacheCalls {
     private static final int MAX_LOAD_MS = 600_000;
     private static final int MAX_WAIT_MS = 25_000;
 
-    public List<AdminRoute> routes(CoordinationRouteFactory factory) {
+    List<AdminRoute> routes(CoordinationRouteFactory factory) {
         String entryPath = "caches/{cache}/{key}";
         return List.of(
                 factory.route(HttpMethod.GET, "caches", AdminPermission.READ, CacheCalls::list),

@@ -15,17 +15,17 @@ import org.jspecify.annotations.Nullable;
 /// independent znode trees.
 ///
 /// @param trees `null` if this node does not serve coordination
-public record CoordinationRouteFactory(@Nullable CoordinationTrees trees) {
+record CoordinationRouteFactory(@Nullable CoordinationTrees trees) {
 
-    public static final String PATH = "/api/v1/coordination/";
+    static final String PATH = "/api/v1/coordination/";
 
     /// Handles a request for the selected tree.
-    public interface CoordinationHandler {
+    interface CoordinationHandler {
         void run(AdminRequest request, Coordination coordination) throws BadRequestException;
     }
 
     /// @param path relative to [#PATH]
-    public AdminRoute route(
+    AdminRoute route(
             HttpMethod method,
             String path,
             AdminPermission permission,

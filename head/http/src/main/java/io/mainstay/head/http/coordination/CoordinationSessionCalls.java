@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 
 /// `/api/v1/coordination/sessions`: shows operators the coordination (ZooKeeper) sessions, their
 /// clients and their ephemeral znodes.
-public final class CoordinationSessionCalls {
+final class CoordinationSessionCalls {
 
     private static final int MAX_SESSIONS = 100_000;
     private static final int MAX_PATHS = 1_000;
@@ -28,11 +28,11 @@ public final class CoordinationSessionCalls {
     private final Supplier<@Nullable ZooKeeperAdminCommands> serverCommands;
 
     /// @param serverCommands provides the client address of a session
-    public CoordinationSessionCalls(Supplier<@Nullable ZooKeeperAdminCommands> serverCommands) {
+    CoordinationSessionCalls(Supplier<@Nullable ZooKeeperAdminCommands> serverCommands) {
         this.serverCommands = serverCommands;
     }
 
-    public List<AdminRoute> routes(CoordinationRouteFactory factory) {
+    List<AdminRoute> routes(CoordinationRouteFactory factory) {
         return List.of(
                 factory.route(HttpMethod.GET, "sessions", AdminPermission.READ, this::list),
                 factory.route(

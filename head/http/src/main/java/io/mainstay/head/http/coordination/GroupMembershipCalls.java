@@ -19,11 +19,11 @@ import java.util.function.Consumer;
 /// `/api/v1/coordination/groups`: lets clients with coordination (ZooKeeper) sessions join and
 /// leave named groups, and list their members. A group is stored as a lock whose name starts with
 /// `group:`.
-public final class GroupMembershipCalls {
+final class GroupMembershipCalls {
 
     private static final String GROUP_PREFIX = "group:";
 
-    public List<AdminRoute> routes(CoordinationRouteFactory factory) {
+    List<AdminRoute> routes(CoordinationRouteFactory factory) {
         return List.of(
                 factory.route(
                         HttpMethod.GET, "groups/{group}", AdminPermission.LOCK, this::listMembers),

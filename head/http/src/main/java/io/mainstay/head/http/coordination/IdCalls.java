@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.Map;
 
 /// `/api/v1/coordination/ids`: generates unique, time-ordered Snowflake ids.
-public final class IdCalls {
+final class IdCalls {
 
     private static final int BODY_BYTES = 1 << 10;
     private static final int MAX_SPAN_MS = 60_000;
 
-    public List<AdminRoute> routes(CoordinationRouteFactory factory) {
+    List<AdminRoute> routes(CoordinationRouteFactory factory) {
         return List.of(
                 factory.route(HttpMethod.POST, "ids", AdminPermission.LOCK, IdCalls::generate));
     }

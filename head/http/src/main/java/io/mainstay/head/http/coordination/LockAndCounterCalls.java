@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 
 /// `/api/v1/coordination/sessions`, `locks` and `counters`. Clients wait by long polling: a request
 /// blocks for at most 30 s, then the client repeats it.
-public final class LockAndCounterCalls {
+final class LockAndCounterCalls {
 
     private static final int BODY_BYTES = 64 << 10;
     private static final int MAX_WAIT_MS = 30_000;
@@ -34,7 +34,7 @@ public final class LockAndCounterCalls {
     private static final int MAX_DELTA = 1_000_000_000;
     private static final int UNBOUNDED = Integer.MIN_VALUE;
 
-    public List<AdminRoute> routes(CoordinationRouteFactory factory) {
+    List<AdminRoute> routes(CoordinationRouteFactory factory) {
         return List.of(
                 factory.route(HttpMethod.POST, "sessions", AdminPermission.LOCK, this::openSession),
                 factory.route(
@@ -174,11 +174,11 @@ public final class LockAndCounterCalls {
 
     /// @param after the token of the last change that the client has seen; if negative, any state
     ///     matches
-    public static boolean hasChangedAfter(@Nullable LockView lock, long after) {
+    static boolean hasChangedAfter(@Nullable LockView lock, long after) {
         return after < 0 || (lock == null ? after > 0 : lock.lastChangeToken() > after);
     }
 
-    public static long queryLong(AdminRequest request, String name, long defaultValue)
+    static long queryLong(AdminRequest request, String name, long defaultValue)
             throws BadRequestException {
         String text = request.query(name, Long.toString(defaultValue));
         try {
@@ -240,7 +240,7 @@ public final class LockAndCounterCalls {
                                         request.onLoop(outcome -> respond(request, outcome))));
     }
 
-    public static void respond(AdminRequest request, LockOutcome outcome) {
+    static void respond(AdminRequest request, LockOutcome outcome) {
         switch (outcome) {
             case LockOutcome.Granted(long token) -> request.respond(200, Map.of("token", token));
             case LockOutcome.Released _ -> request.respond(200, Map.of("released", true));

@@ -33,7 +33,7 @@ import java.util.Map;
 
 /// `/api/v1/coordination/znodes`: lets operators read and change the tree that ZooKeeper clients
 /// use. ACLs do not apply to these requests.
-public final class ZnodeCalls {
+final class ZnodeCalls {
 
     private static final int DEFAULT_LIMIT = 100;
     private static final int MAX_LIMIT = 10_000;
@@ -46,7 +46,7 @@ public final class ZnodeCalls {
 
     private static final long MAX_DELETION_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
-    public List<AdminRoute> routes(CoordinationRouteFactory factory) {
+    List<AdminRoute> routes(CoordinationRouteFactory factory) {
         return List.of(
                 factory.route(HttpMethod.GET, "znodes", AdminPermission.READ, this::show),
                 factory.route(HttpMethod.PUT, "znodes", AdminPermission.CHANGE, this::put),
@@ -54,7 +54,7 @@ public final class ZnodeCalls {
     }
 
     /// Room for the largest znode in Base64, and the JSON around it.
-    public static int maxBodyBytes(Coordination coordination) {
+    static int maxBodyBytes(Coordination coordination) {
         return 2 * coordination.limits().requestBytes() + (1 << 20);
     }
 
@@ -97,7 +97,7 @@ public final class ZnodeCalls {
         request.respond(200, fields);
     }
 
-    public static Map<String, Object> toJson(String path, Znode node) {
+    static Map<String, Object> toJson(String path, Znode node) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("path", path);
         fields.put("bytes", node.dataLength());
@@ -119,7 +119,7 @@ public final class ZnodeCalls {
         return fields;
     }
 
-    public static Map<String, Object> access(Acl acl) {
+    static Map<String, Object> access(Acl acl) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("permissions", acl.permissions());
         fields.put("scheme", acl.identity().scheme());
@@ -171,7 +171,7 @@ public final class ZnodeCalls {
     }
 
     /// Rejects data that ZooKeeper clients could not have written, and so may be unable to read.
-    public static byte @Nullable [] parseData(JsonRequestBody body, Coordination coordination)
+    static byte @Nullable [] parseData(JsonRequestBody body, Coordination coordination)
             throws BadRequestException {
         byte[] data = parseData(body);
         int max = coordination.limits().requestBytes();
@@ -198,7 +198,7 @@ public final class ZnodeCalls {
     }
 
     /// Parses the ACL; empty if the body has none.
-    public static List<Acl> access(JsonRequestBody body) throws BadRequestException {
+    static List<Acl> access(JsonRequestBody body) throws BadRequestException {
         List<Acl> all = new ArrayList<>();
         for (JsonRequestBody entry : body.objects("access", MAX_ACL_ENTRIES)) {
             int permissions = entry.intValue("permissions", 0, Acl.ALL, Acl.ALL);

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 ///
 /// Both use the same JSON format for a znode. Paths are sent in the body, because they may be too
 /// long for a URL.
-public final class ZnodeTransferCalls {
+final class ZnodeTransferCalls {
 
     private static final int MAX_ZNODES = 1_000;
     private static final int PAGE_BYTES = 1 << 20;
@@ -34,7 +34,7 @@ public final class ZnodeTransferCalls {
     /// Leaves room for session ids, which are derived from the zxid.
     private static final long MAX_ZXID = 1L << 62;
 
-    public List<AdminRoute> routes(CoordinationRouteFactory factory) {
+    List<AdminRoute> routes(CoordinationRouteFactory factory) {
         return List.of(
                 factory.route(
                         HttpMethod.POST,

@@ -11,34 +11,19 @@ import org.jspecify.annotations.Nullable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /// `/commands`: serves the ZooKeeper AdminServer commands that monitoring tools use.
-public final class ZooKeeperAdminServerCalls {
-
-    /// The four-letter words that the ZooKeeper port serves without authentication even if it is
-    /// closed, and their long names. They reveal no addresses, paths or sessions.
-    private static final Set<String> PROBES =
-            Set.of("ruok", "isro", "is_read_only", "srvr", "server_stats", "mntr", "monitor");
+final class ZooKeeperAdminServerCalls {
 
     private final Supplier<@Nullable ZooKeeperAdminCommands> commands;
 
     /// @param commands supplies `null` if this node has no ZooKeeper listener
-    public ZooKeeperAdminServerCalls(Supplier<@Nullable ZooKeeperAdminCommands> commands) {
+    ZooKeeperAdminServerCalls(Supplier<@Nullable ZooKeeperAdminCommands> commands) {
         this.commands = commands;
     }
 
-    /// Returns whether the path is a command that needs no user on an open port.
-    ///
-    /// @param segments the decoded segments of the request path
-    public static boolean isProbe(List<String> segments) {
-        return segments.size() == 2
-                && segments.getFirst().equals("commands")
-                && PROBES.contains(segments.getLast());
-    }
-
-    public List<AdminRoute> routes() {
+    List<AdminRoute> routes() {
         return List.of(
                 new AdminRoute(HttpMethod.GET, "/commands", AdminPermission.READ, this::list),
                 new AdminRoute(

@@ -35,7 +35,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /// `/api/v1/gateway`: manages the gateway's routes and their versions.
-public final class GatewayCalls {
+final class GatewayCalls {
 
     private static final String ROUTES = "/api/v1/gateway/routes";
     private static final String ROUTE = ROUTES + "/{route}";
@@ -47,7 +47,7 @@ public final class GatewayCalls {
     private final Clock clock;
 
     /// @param gateway `null` if this node has no gateway
-    public GatewayCalls(@Nullable Gateway gateway, ServiceRegistry registry, Clock clock) {
+    GatewayCalls(@Nullable Gateway gateway, ServiceRegistry registry, Clock clock) {
         this.registry = registry;
         this.gateway = gateway;
         this.clock = clock;
@@ -57,7 +57,7 @@ public final class GatewayCalls {
         void run(AdminRequest request, Gateway gateway) throws BadRequestException;
     }
 
-    public List<AdminRoute> routes() {
+    List<AdminRoute> routes() {
         return List.of(
                 route(HttpMethod.GET, ROUTES, AdminPermission.READ, GatewayCalls::list),
                 route(HttpMethod.GET, ROUTE, AdminPermission.READ, GatewayCalls::show),

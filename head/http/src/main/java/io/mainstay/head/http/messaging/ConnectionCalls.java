@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 
 /// `/api/v1/messaging/connections`, `channels` and `consumers`: lists the clients of all nodes, and
 /// closes connections and channels.
-public final class ConnectionCalls {
+final class ConnectionCalls {
 
     private static final String BASE = "/api/v1/messaging/";
     private static final String CONNECTION = BASE + "connections/{connection}";
@@ -51,7 +51,7 @@ public final class ConnectionCalls {
     private record Consumer(Channel channel, ConsumerInfo info, Messaging messaging) {}
 
     /// @param rates confined to this head's event loop
-    public ConnectionCalls(CounterRateTracker rates) {
+    ConnectionCalls(CounterRateTracker rates) {
         this.rates = rates;
         this.connections =
                 new ListPager<>(
@@ -105,7 +105,7 @@ public final class ConnectionCalls {
                                         }));
     }
 
-    public List<AdminRoute> routes(MessagingCallSupport support) {
+    List<AdminRoute> routes(MessagingCallSupport support) {
         return List.of(
                 support.route(
                         HttpMethod.GET,

@@ -1,13 +1,13 @@
 package io.mainstay.head.http.messaging;
 
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.head.base.BrokerDefinitions;
 import io.mainstay.head.base.BrokerDefinitions.ImportResult;
-import io.mainstay.head.http.node.NodeCalls;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
-import io.mainstay.head.http.router.AdminServices;
+import io.mainstay.head.http.router.PortAccess;
 import io.mainstay.head.web.RequestBodyReader;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -23,23 +23,26 @@ import java.util.Map;
 
 /// `/api/v1/messaging/definitions`: exports and imports users and topology as one file. Requires
 /// ADMIN, because the file contains password hashes.
-public final class DefinitionCalls {
+final class DefinitionCalls {
 
     private static final Logger LOG = LoggerFactory.getLogger(DefinitionCalls.class);
     private static final int BODY_BYTES = 64 << 20;
     private static final String PATH = "/api/v1/messaging/definitions";
 
-    private final AdminServices services;
+    private final AccessControl access;
+    private final PortAccess ports;
 
     /// `null` if this node serves no messaging.
     private final @Nullable BrokerDefinitions definitions;
 
-    public DefinitionCalls(AdminServices services) {
-        this.services = services;
-        this.definitions = services.definitions();
+    DefinitionCalls(
+            @Nullable BrokerDefinitions definitions, AccessControl access, PortAccess ports) {
+        this.definitions = definitions;
+        this.access = access;
+        this.ports = ports;
     }
 
-    public List<AdminRoute> routes() {
+    List<AdminRoute> routes() {
         return List.of(
                 new AdminRoute(HttpMethod.GET, PATH, AdminPermission.ADMINISTER, this::export),
                 new AdminRoute(HttpMethod.POST, PATH, AdminPermission.ADMINISTER, this::load));
@@ -70,7 +73,7 @@ public final class DefinitionCalls {
                 BODY_BYTES,
                 bytes -> {
                     Context loop = Vertx.currentContext();
-                    boolean wasOpen = !services.access().isAuthRequired();
+                    boolean wasOpen = !access.isAuthRequired();
                     service.load(
                                     bytes,
                                     request.principal().displayName(),
@@ -106,8 +109,8 @@ public final class DefinitionCalls {
             fields.put("items", loaded.items());
             fields.put("leftOut", loaded.skipped());
             fields.put("refused", loaded.rejected());
-            if (wasOpen && services.access().isAuthRequired()) {
-                fields.put("closed", NodeCalls.headsClosedByUsers(services));
+            if (wasOpen && access.isAuthRequired()) {
+                fields.put("closed", ports.closedByFirstUser());
             }
             request.respond(200, fields);
         }

@@ -23,7 +23,7 @@ import java.util.function.LongFunction;
 
 /// Manages virtual host and user limits under `/api/v1/messaging`, using RabbitMQ's limit names.
 /// Only limits that are set are listed; deleting a limit removes it.
-public final class LimitCalls {
+final class LimitCalls {
 
     private static final String VHOST_LIMITS = "/api/v1/messaging/vhost-limits";
     private static final String VHOST_LIMIT = VHOST_LIMITS + "/{vhost}/{limit}";
@@ -32,11 +32,11 @@ public final class LimitCalls {
 
     private final AccessControl access;
 
-    public LimitCalls(AccessControl access) {
+    LimitCalls(AccessControl access) {
         this.access = access;
     }
 
-    public List<AdminRoute> routes(MessagingCallSupport support) {
+    List<AdminRoute> routes(MessagingCallSupport support) {
         return List.of(
                 support.route(
                         HttpMethod.GET,

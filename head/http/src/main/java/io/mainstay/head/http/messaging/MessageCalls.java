@@ -33,7 +33,7 @@ import java.util.function.Supplier;
 /// Publishes (`publish`), peeks at or dequeues (`queues/{queue}/messages`) and moves
 /// (`queues/{queue}/move`) messages through the admin API. Message bodies are application data, so
 /// an OPERATOR can read them but a VIEWER cannot.
-public final class MessageCalls {
+final class MessageCalls {
 
     /// Fits a 1 MiB message in base64, plus the surrounding JSON.
     private static final int MAX_PUBLISH_REQUEST_BYTES = 2 << 20;
@@ -52,7 +52,7 @@ public final class MessageCalls {
     private MessageCalls() {}
 
     /// @param alarm the reason why publishers are blocked; empty if they are not
-    public static List<AdminRoute> routes(MessagingCallSupport support, Supplier<String> alarm) {
+    static List<AdminRoute> routes(MessagingCallSupport support, Supplier<String> alarm) {
         String messages = "/api/v1/messaging/queues/{queue}/messages";
         String publish = "/api/v1/messaging/publish";
         return List.of(
@@ -219,7 +219,7 @@ public final class MessageCalls {
         session.flush();
     }
 
-    public static ComposedMessage parseMessage(ExchangeView exchange, JsonRequestBody body)
+    static ComposedMessage parseMessage(ExchangeView exchange, JsonRequestBody body)
             throws BadRequestException {
         String key = checkShortString("routingKey", body.string("routingKey", ""));
         byte[] payload = decodePayload(body.string("payload", ""), body.string("encoding", "text"));

@@ -1,5 +1,6 @@
 package io.mainstay.head.http.messaging;
 
+import io.mainstay.head.http.router.PayloadText;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.message.FieldTableException;
 import io.mainstay.messaging.message.MessageProperties;
@@ -9,27 +10,23 @@ import io.mainstay.messaging.message.StoredMessage;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CharsetDecoder;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /// Converts a queue message to the admin API's JSON.
-public final class MessageJson {
+final class MessageJson {
 
     private MessageJson() {}
 
     /// @param maxBodyBytes the size at which the body is truncated
-    public static Map<String, @Nullable Object> of(Delivery delivery, int maxBodyBytes) {
+    static Map<String, @Nullable Object> of(Delivery delivery, int maxBodyBytes) {
         StoredMessage message = delivery.message();
         ByteBuffer body = message.body();
         boolean truncated = body.remaining() > maxBodyBytes;
         if (truncated) {
             body.limit(body.position() + maxBodyBytes);
         }
-        String text = decodeUtf8(body.duplicate(), truncated);
+        String text = PayloadText.decodeUtf8(body.duplicate(), truncated);
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put("exchange", message.exchange());
         fields.put("routingKey", message.routingKey());
@@ -37,13 +34,13 @@ public final class MessageJson {
         fields.put("returns", delivery.returns());
         fields.put("bytes", message.bodyBytes());
         properties(fields, properties(message));
-        fields.put("payload", text == null ? base64(body) : text);
+        fields.put("payload", text == null ? PayloadText.base64(body) : text);
         fields.put("encoding", text == null ? "base64" : "text");
         fields.put("truncated", truncated);
         return fields;
     }
 
-    public static MessageProperties properties(StoredMessage message) {
+    static MessageProperties properties(StoredMessage message) {
         try {
             return MessageProperties.of(message.properties());
         } catch (FieldTableException cause) {
@@ -72,7 +69,7 @@ public final class MessageJson {
     }
 
     /// Converts a property name to its JSON field name: `content_type` becomes `contentType`.
-    public static String toCamelCase(String name) {
+    static String toCamelCase(String name) {
         StringBuilder camel = new StringBuilder();
         boolean upper = false;
         for (char c : name.toCharArray()) {
@@ -84,22 +81,5 @@ public final class MessageJson {
             }
         }
         return camel.toString();
-    }
-
-    /// @param truncated whether more bytes follow; an incomplete last character is then dropped
-    public static @Nullable String decodeUtf8(ByteBuffer body, boolean truncated) {
-        // Reports invalid UTF-8 instead of replacing it.
-        CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
-        CharBuffer text = CharBuffer.allocate(body.remaining());
-        if (decoder.decode(body, text, !truncated).isError()) {
-            return null;
-        }
-        return text.flip().toString();
-    }
-
-    public static String base64(ByteBuffer body) {
-        byte[] bytes = new byte[body.remaining()];
-        body.get(bytes);
-        return Base64.getEncoder().encodeToString(bytes);
     }
 }

@@ -26,25 +26,25 @@ import java.util.regex.Pattern;
 /// virtual host and queue, and maps outcomes to responses.
 ///
 /// @param messaging `null` if this node serves no messaging
-public record MessagingCallSupport(@Nullable Messaging messaging) {
+record MessagingCallSupport(@Nullable Messaging messaging) {
 
-    public static final int BODY_BYTES = 256 << 10;
+    static final int BODY_BYTES = 256 << 10;
 
     private static final String DEFAULT_VHOST = "/";
     private static final Pattern ERLANG_BINARY = Pattern.compile("<<\"([^\"]*)\">>");
 
     /// Handles a request once messaging is known to be available.
-    public interface MessagingHandler {
+    interface MessagingHandler {
         void run(AdminRequest request, Messaging messaging) throws BadRequestException;
     }
 
     /// Handles a request for the virtual host named in the query.
-    public interface VhostHandler {
+    interface VhostHandler {
         void run(AdminRequest request, Messaging messaging, VhostView vhost)
                 throws BadRequestException;
     }
 
-    public AdminRoute route(
+    AdminRoute route(
             HttpMethod method, String path, AdminPermission permission, MessagingHandler handler) {
         return new AdminRoute(
                 method,
@@ -60,7 +60,7 @@ public record MessagingCallSupport(@Nullable Messaging messaging) {
                 });
     }
 
-    public AdminRoute vhostRoute(
+    AdminRoute vhostRoute(
             HttpMethod method, String path, AdminPermission permission, VhostHandler handler) {
         return route(
                 method,
@@ -78,21 +78,17 @@ public record MessagingCallSupport(@Nullable Messaging messaging) {
                 });
     }
 
-    public static String vhostName(AdminRequest request) throws BadRequestException {
+    static String vhostName(AdminRequest request) throws BadRequestException {
         return request.query("vhost", DEFAULT_VHOST);
-    }
-
-    public static boolean queryFlag(AdminRequest request, String name) throws BadRequestException {
-        return request.query(name, "false").equals("true");
     }
 
     /// Returns the queue named in the path. Sends an error and returns `null` if it does not exist
     /// or is exclusive.
-    public static @Nullable QueueView findNonExclusiveQueue(AdminRequest request, VhostView vhost) {
+    static @Nullable QueueView findNonExclusiveQueue(AdminRequest request, VhostView vhost) {
         return findNonExclusiveQueue(request, vhost, request.pathParam(0));
     }
 
-    public static @Nullable QueueView findNonExclusiveQueue(
+    static @Nullable QueueView findNonExclusiveQueue(
             AdminRequest request, VhostView vhost, String name) {
         QueueView queue = findQueue(request, vhost, name);
         if (queue != null && queue.isExclusive()) {
@@ -108,7 +104,7 @@ public record MessagingCallSupport(@Nullable Messaging messaging) {
 
     /// Returns the queue named in the path, even if it is exclusive. Sends an error and returns
     /// `null` if it does not exist.
-    public static @Nullable QueueView findQueue(AdminRequest request, VhostView vhost) {
+    static @Nullable QueueView findQueue(AdminRequest request, VhostView vhost) {
         return findQueue(request, vhost, request.pathParam(0));
     }
 
@@ -125,20 +121,20 @@ public record MessagingCallSupport(@Nullable Messaging messaging) {
         return queue;
     }
 
-    public static QueueSession openSession(AdminRequest request, Messaging messaging) {
+    static QueueSession openSession(AdminRequest request, Messaging messaging) {
         Context loop = Vertx.currentContext();
         return messaging.openSession(
                 task -> loop.runOnContext(ignored -> task.run()),
                 "admin API of " + request.principal().displayName());
     }
 
-    public static void change(
+    static void change(
             AdminRequest request, Messaging messaging, TopologyChange change, String description) {
         change(request, messaging, change, description, "");
     }
 
     /// Like [#change], but responds with 404 and `notFoundMessage` if there was nothing to remove.
-    public static void remove(
+    static void remove(
             AdminRequest request,
             Messaging messaging,
             TopologyChange change,
@@ -201,7 +197,7 @@ public record MessagingCallSupport(@Nullable Messaging messaging) {
 
     /// Returns whether the user exists, or is `guest` on a node without users. Otherwise responds
     /// with 404.
-    public static boolean requireUser(AdminRequest request, AccessControl access, String user) {
+    static boolean requireUser(AdminRequest request, AccessControl access, String user) {
         boolean guest = !access.isAuthRequired() && user.equals(AccessLimits.GUEST);
         if (guest || access.user(user).isPresent()) {
             return true;
@@ -210,7 +206,7 @@ public record MessagingCallSupport(@Nullable Messaging messaging) {
         return false;
     }
 
-    public static void respondRejected(
+    static void respondRejected(
             AdminRequest request, TopologyOutcome.Reason reason, String message) {
         int status =
                 switch (reason) {

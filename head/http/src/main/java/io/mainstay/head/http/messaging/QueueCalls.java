@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /// `/api/v1/messaging/queues`: lists, declares, purges and deletes queues.
-public final class QueueCalls {
+final class QueueCalls {
 
     private static final String QUEUES = "/api/v1/messaging/queues";
     private static final String QUEUE = QUEUES + "/{queue}";
@@ -39,11 +39,11 @@ public final class QueueCalls {
     private final CounterRateTracker rates;
 
     /// @param rates confined to this head's event loop
-    public QueueCalls(CounterRateTracker rates) {
+    QueueCalls(CounterRateTracker rates) {
         this.rates = rates;
     }
 
-    public List<AdminRoute> routes(MessagingCallSupport support) {
+    List<AdminRoute> routes(MessagingCallSupport support) {
         return List.of(
                 support.vhostRoute(HttpMethod.GET, QUEUES, AdminPermission.READ, this::list),
                 support.vhostRoute(HttpMethod.GET, QUEUE, AdminPermission.READ, this::show),
@@ -217,8 +217,8 @@ public final class QueueCalls {
 
     private static void delete(AdminRequest request, Messaging messaging, VhostView vhost)
             throws BadRequestException {
-        boolean ifUnused = MessagingCallSupport.queryFlag(request, "ifUnused");
-        boolean ifEmpty = MessagingCallSupport.queryFlag(request, "ifEmpty");
+        boolean ifUnused = request.queryFlag("ifUnused");
+        boolean ifEmpty = request.queryFlag("ifEmpty");
         QueueView queue = MessagingCallSupport.findNonExclusiveQueue(request, vhost);
         if (queue != null) {
             QueueSession session = MessagingCallSupport.openSession(request, messaging);

@@ -28,7 +28,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /// Manages virtual hosts, exchanges, bindings, policies and permissions under `/api/v1/messaging`.
-public final class TopologyCalls {
+final class TopologyCalls {
 
     private static final String BASE = "/api/v1/messaging/";
 
@@ -59,7 +59,7 @@ public final class TopologyCalls {
 
     private TopologyCalls() {}
 
-    public static List<AdminRoute> routes(MessagingCallSupport support, AccessControl access) {
+    static List<AdminRoute> routes(MessagingCallSupport support, AccessControl access) {
         String vhost = BASE + "vhosts/{vhost}";
         String exchange = BASE + "exchanges/{exchange}";
         String policy = BASE + "policies/{policy}";
@@ -154,8 +154,7 @@ public final class TopologyCalls {
                                         new TopologyChange.DeleteExchange(
                                                 vhostView.name(),
                                                 request.pathParam(0),
-                                                MessagingCallSupport.queryFlag(
-                                                        request, "ifUnused")),
+                                                request.queryFlag("ifUnused")),
                                         "exchange " + request.pathParam(0),
                                         notFoundMessage("exchange", request, vhostView))));
         routes.add(
@@ -219,8 +218,7 @@ public final class TopologyCalls {
                                         new TopologyChange.DeletePolicy(
                                                 vhostView.name(),
                                                 request.pathParam(0),
-                                                MessagingCallSupport.queryFlag(
-                                                        request, "operator")),
+                                                request.queryFlag("operator")),
                                         "policy " + request.pathParam(0),
                                         notFoundMessage("policy", request, vhostView))));
         routes.add(
@@ -306,7 +304,7 @@ public final class TopologyCalls {
             throws BadRequestException {
         String source = request.query("source", "");
         String destination = request.query("destination", "");
-        boolean toExchange = MessagingCallSupport.queryFlag(request, "toExchange");
+        boolean toExchange = request.queryFlag("toExchange");
         if (destination.isEmpty()) {
             return source.isEmpty() ? vhost.bindings() : vhost.bindingsFrom(source);
         }
@@ -315,7 +313,7 @@ public final class TopologyCalls {
                 .toList();
     }
 
-    public static void respondItems(AdminRequest request, List<Map<String, @Nullable Object>> items) {
+    static void respondItems(AdminRequest request, List<Map<String, @Nullable Object>> items) {
         request.respond(200, Map.of("items", items));
     }
 

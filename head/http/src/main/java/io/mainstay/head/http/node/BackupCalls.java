@@ -13,17 +13,17 @@ import java.io.IOException;
 import java.util.List;
 
 /// `/api/v1/backup`: streams a backup of the node as one response.
-public final class BackupCalls {
+final class BackupCalls {
 
     private final @Nullable NodeBackup backup;
 
-    public BackupCalls(@Nullable NodeBackup backup) {
+    BackupCalls(@Nullable NodeBackup backup) {
         this.backup = backup;
     }
 
     /// A backup contains all data, including password hashes, so it requires the permission to
     /// manage users.
-    public List<AdminRoute> routes() {
+    List<AdminRoute> routes() {
         return List.of(
                 new AdminRoute(
                         HttpMethod.GET,

@@ -1,12 +1,12 @@
 package io.mainstay.head.http.node;
 
-import io.mainstay.head.http.access.AccessCalls;
+import io.mainstay.access.api.AccessControl;
+import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
-import io.mainstay.head.http.router.AdminServices;
-import io.mainstay.head.http.router.AdminServices.NodeHistory;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.PortAccess;
 import io.mainstay.head.web.HttpResponses;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -14,17 +14,20 @@ import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /// Node-wide routes: health checks, metrics, overview, history and the OpenAPI description.
-public final class NodeCalls {
+final class NodeCalls {
 
     private static final String OPENAPI_FILE = "/io/mainstay/head/http/openapi.yaml";
     private static final int DEFAULT_HISTORY_MS = 600_000;
+    private static final int STEP_MS = 5_000;
+    private static final int LONG_STEP_MS = 60_000;
+    private static final int HOUR_MS = 3_600_000;
+    private static final int DAY_MS = 24 * HOUR_MS;
 
     /// The history series that expose messaging data.
     private static final Set<String> MESSAGING_SERIES =
@@ -39,14 +42,18 @@ public final class NodeCalls {
                     "consumers",
                     "connections");
 
-    private final AdminServices services;
+    private final NodeStatus node;
+    private final AccessControl access;
+    private final PortAccess ports;
     private final Buffer openApi = Buffer.buffer(loadOpenApi());
 
-    public NodeCalls(AdminServices services) {
-        this.services = services;
+    NodeCalls(NodeStatus node, AccessControl access, PortAccess ports) {
+        this.node = node;
+        this.access = access;
+        this.ports = ports;
     }
 
-    public List<AdminRoute> routes() {
+    List<AdminRoute> routes() {
         return List.of(
                 new AdminRoute(HttpMethod.GET, "/livez", AdminPermission.OPEN, NodeCalls::liveness),
                 new AdminRoute(HttpMethod.GET, "/readyz", AdminPermission.OPEN, this::readiness),
@@ -67,7 +74,7 @@ public final class NodeCalls {
     }
 
     private void readiness(AdminRequest request) {
-        boolean ready = services.ready().getAsBoolean();
+        boolean ready = node.isReady();
         HttpResponses.text(request.http(), ready ? 200 : 503, ready ? "ready\n" : "not ready\n");
     }
 
@@ -75,46 +82,34 @@ public final class NodeCalls {
         request.http()
                 .response()
                 .putHeader("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
-                .end(services.metrics().get());
+                .end(node.metrics());
     }
 
     private void overview(AdminRequest request) {
-        Map<String, Object> fields = new LinkedHashMap<>(services.overview().get());
+        Map<String, Object> fields = new LinkedHashMap<>(node.overview());
         if (!canSeeMessaging(request)) {
             fields.remove("messaging");
         }
-        fields.put("access", AccessCalls.accessByPort(services, fields.get("addresses")));
+        fields.put("access", ports.describe());
         request.respond(200, fields);
     }
 
-    /// Returns the protocols that require credentials once the first user exists.
-    public static List<String> headsClosedByUsers(AdminServices services) {
-        List<String> closed = new ArrayList<>(List.of("messaging"));
-        if (services.overview().get().get("addresses") instanceof Map<?, ?> heads) {
-            AccessCalls.HEADS_CLOSED_BY_USERS.stream()
-                    .filter(heads::containsKey)
-                    .forEach(closed::add);
-        }
-        return closed;
-    }
-
     private boolean canSeeMessaging(AdminRequest request) {
-        return !request.principal().name().isEmpty() || !services.access().isAuthRequired();
+        return !request.principal().name().isEmpty() || !access.isAuthRequired();
     }
 
     /// Long steps cover the last day, short steps the last hour.
     private void history(AdminRequest request) throws BadRequestException {
-        int lastMs = request.query("lastMs", DEFAULT_HISTORY_MS, NodeHistory.DAY_MS);
-        int defaultStepMs =
-                lastMs <= NodeHistory.HOUR_MS ? NodeHistory.STEP_MS : NodeHistory.LONG_STEP_MS;
-        int stepMs = request.query("stepMs", defaultStepMs, NodeHistory.LONG_STEP_MS);
-        if (stepMs != NodeHistory.STEP_MS && stepMs != NodeHistory.LONG_STEP_MS) {
+        int lastMs = request.query("lastMs", DEFAULT_HISTORY_MS, DAY_MS);
+        int defaultStepMs = lastMs <= HOUR_MS ? STEP_MS : LONG_STEP_MS;
+        int stepMs = request.query("stepMs", defaultStepMs, LONG_STEP_MS);
+        if (stepMs != STEP_MS && stepMs != LONG_STEP_MS) {
             throw new BadRequestException(
                     "stepMs",
                     "stepMs has an invalid value: '" + stepMs + "'",
-                    NodeHistory.STEP_MS + " or " + NodeHistory.LONG_STEP_MS);
+                    STEP_MS + " or " + LONG_STEP_MS);
         }
-        Map<String, Object> fields = new LinkedHashMap<>(services.history().query(lastMs, stepMs));
+        Map<String, Object> fields = new LinkedHashMap<>(node.history(lastMs, stepMs));
         if (!canSeeMessaging(request) && fields.get("series") instanceof Map<?, ?> series) {
             Map<Object, Object> visible = new LinkedHashMap<>(series);
             visible.keySet().removeAll(MESSAGING_SERIES);

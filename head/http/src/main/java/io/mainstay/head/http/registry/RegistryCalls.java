@@ -30,7 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /// `/api/v1/registry/…`: shows registered services and instances, and applies operator changes.
-public final class RegistryCalls {
+final class RegistryCalls {
 
     private static final String ROOT = "/api/v1/registry";
     private static final String INSTANCE = ROOT + "/instances/{service}/{id}";
@@ -38,12 +38,12 @@ public final class RegistryCalls {
     private final ServiceRegistry registry;
     private final RegistryEventStreams events;
 
-    public RegistryCalls(ServiceRegistry registry, RegistryEventStreams events) {
+    RegistryCalls(ServiceRegistry registry, RegistryEventStreams events) {
         this.registry = registry;
         this.events = events;
     }
 
-    public List<AdminRoute> routes() {
+    List<AdminRoute> routes() {
         return List.of(
                 new AdminRoute(
                         HttpMethod.GET,

@@ -23,22 +23,22 @@ import java.util.function.BooleanSupplier;
 /// instance's new state. A slow client holds only the latest view, never a queue: changes that it
 /// missed within the delta window (the last 180 s, for which the registry keeps changes) are merged
 /// into one per instance.
-public final class RegistryEventStreams {
+final class RegistryEventStreams {
 
-    public static final int MAX_STREAMS = 256;
+    static final int MAX_STREAMS = 256;
 
     private final ServiceRegistry registry;
     private final BiPredicate<ClientPrincipal, String> authorized;
     private final AtomicInteger openStreams = new AtomicInteger();
 
     /// @param authorized whether a user can read a namespace; re-checked before changes are sent
-    public RegistryEventStreams(
+    RegistryEventStreams(
             ServiceRegistry registry, BiPredicate<ClientPrincipal, String> authorized) {
         this.registry = registry;
         this.authorized = authorized;
     }
 
-    public void open(AdminRequest request, String namespace) {
+    void open(AdminRequest request, String namespace) {
         if (openStreams.incrementAndGet() > MAX_STREAMS) {
             openStreams.decrementAndGet();
             request.respondError(

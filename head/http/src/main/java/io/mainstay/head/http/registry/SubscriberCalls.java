@@ -15,18 +15,18 @@ import java.util.Map;
 
 /// `/api/v1/registry/subscribers`: lists the clients that subscribe to service registry changes
 /// over gRPC, and their lag.
-public final class SubscriberCalls {
+final class SubscriberCalls {
 
     private static final int DEFAULT_LIMIT = 100;
     private static final int MAX_LIMIT = 1_000;
 
     private final PushEngine push;
 
-    public SubscriberCalls(PushEngine push) {
+    SubscriberCalls(PushEngine push) {
         this.push = push;
     }
 
-    public List<AdminRoute> routes() {
+    List<AdminRoute> routes() {
         return List.of(
                 new AdminRoute(
                         HttpMethod.GET,

@@ -56,7 +56,8 @@ public final class AdminJson {
         return fields;
     }
 
-    public static Map<String, Object> instance(RegisteredInstance instance, @Nullable LeaseView lease) {
+    public static Map<String, Object> instance(
+            RegisteredInstance instance, @Nullable LeaseView lease) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("namespace", instance.key().namespace());
         fields.put("service", instance.key().service());

@@ -14,7 +14,8 @@ import java.util.function.Consumer;
 /// loop.
 ///
 /// @param pathParams the decoded values of the route's `{placeholders}`, in order
-public record AdminRequest(HttpServerRequest http, ClientPrincipal principal, List<String> pathParams) {
+public record AdminRequest(
+        HttpServerRequest http, ClientPrincipal principal, List<String> pathParams) {
 
     /// Handles a request once its body has been read.
     public interface BodyHandler {
@@ -51,6 +52,11 @@ public record AdminRequest(HttpServerRequest http, ClientPrincipal principal, Li
         }
         throw new BadRequestException(
                 name, name + " has an invalid value: '" + value + "'", "1 to " + max);
+    }
+
+    /// Returns whether a query parameter is `true`.
+    public boolean queryFlag(String name) throws BadRequestException {
+        return query(name, "false").equals("true");
     }
 
     /// Returns the `namespace` query parameter, or `default` if it is missing.

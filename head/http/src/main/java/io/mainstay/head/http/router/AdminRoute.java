@@ -4,11 +4,13 @@ import io.mainstay.head.web.HttpRoute;
 import io.vertx.core.http.HttpMethod;
 
 import java.util.List;
+import java.util.Set;
 
 /// One admin API route: its method, path, required permission and handler.
 ///
 /// @param path the path template as in the OpenAPI file; `{name}` matches any one segment
-public record AdminRoute(HttpMethod method, String path, AdminPermission permission, RouteHandler handler)
+public record AdminRoute(
+        HttpMethod method, String path, AdminPermission permission, RouteHandler handler)
         implements HttpRoute {
 
     /// Handles a request for the route.
@@ -30,6 +32,11 @@ public record AdminRoute(HttpMethod method, String path, AdminPermission permiss
                     "/api/v1/registry",
                     "/api/v1/gateway");
 
+    /// The four-letter words that the ZooKeeper port serves without authentication even if it is
+    /// closed, and their long names. They reveal no addresses, paths or sessions.
+    private static final Set<String> ZOOKEEPER_PROBES =
+            Set.of("ruok", "isro", "is_read_only", "srvr", "server_stats", "mntr", "monitor");
+
     /// Returns whether the route requires authentication even on an open port once any user exists.
     public boolean requiresUserIfAny() {
         return switch (permission) {
@@ -42,7 +49,7 @@ public record AdminRoute(HttpMethod method, String path, AdminPermission permiss
 
     /// Returns whether the route exposes what the ZooKeeper port does: znodes, locks, sessions or
     /// watches. It requires a user if that port does, except for
-    /// [probes][ZooKeeperAdminServerCalls#isProbe].
+    /// [probes][#isZooKeeperProbe].
     public boolean isCoordinationRoute() {
         return isUnder("/api/v1/coordination") || isUnder("/commands");
     }
@@ -58,5 +65,14 @@ public record AdminRoute(HttpMethod method, String path, AdminPermission permiss
                 || (requested == HttpMethod.HEAD
                         && method == HttpMethod.GET
                         && permission == AdminPermission.OPEN);
+    }
+
+    /// Returns whether the path is a ZooKeeper command that needs no user on an open port.
+    ///
+    /// @param segments the decoded segments of the request path
+    public static boolean isZooKeeperProbe(List<String> segments) {
+        return segments.size() == 2
+                && segments.getFirst().equals("commands")
+                && ZOOKEEPER_PROBES.contains(segments.getLast());
     }
 }

@@ -81,7 +81,8 @@ public final class JsonRequestBody {
         return value;
     }
 
-    public int intValue(String name, int min, int max, int defaultValue) throws BadRequestException {
+    public int intValue(String name, int min, int max, int defaultValue)
+            throws BadRequestException {
         JsonNode value = field(name);
         if (value == null) {
             return defaultValue;

@@ -1,7 +1,5 @@
 package io.mainstay.head.http.router;
 
-import io.mainstay.head.http.messaging.MessagingCallSupport;
-
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
@@ -83,7 +81,7 @@ public record ListPager<T>(
         }
         List<T> sorted = new ArrayList<>(items);
         // The sort is stable, so equal items stay in name order.
-        sorted.sort(MessagingCallSupport.queryFlag(request, "reverse") ? order.reversed() : order);
+        sorted.sort(request.queryFlag("reverse") ? order.reversed() : order);
         return sorted;
     }
 }

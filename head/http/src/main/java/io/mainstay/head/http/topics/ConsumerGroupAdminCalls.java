@@ -1,6 +1,5 @@
 package io.mainstay.head.http.topics;
 
-import io.mainstay.head.http.messaging.MessagingCallSupport;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
@@ -25,13 +24,13 @@ import java.util.function.Consumer;
 /// Lists and describes consumer groups, and resets their offsets, under `/api/v1/messaging/groups`.
 ///
 /// @param logs `null` if this node serves no topics, as is `groups`
-public record ConsumerGroupAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGroupAdmin groups) {
+record ConsumerGroupAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGroupAdmin groups) {
 
     private static final String GROUPS = "/api/v1/messaging/groups";
     private static final String GROUP = GROUPS + "/{group}";
     private static final String GROUP_OFFSETS = GROUP + "/topics/{topic}";
 
-    public List<AdminRoute> routes() {
+    List<AdminRoute> routes() {
         return List.of(
                 TopicRouteFactory.route(
                         HttpMethod.GET,
@@ -120,7 +119,7 @@ public record ConsumerGroupAdminCalls(@Nullable TopicStore logs, @Nullable Consu
             return;
         }
         request.readBody(
-                MessagingCallSupport.BODY_BYTES,
+                TopicRouteFactory.BODY_BYTES,
                 body -> {
                     ConsumerGroupAdmin.ResetTarget to = parseTarget(body.requiredString("to"));
                     boolean dryRun = body.booleanValue("dryRun", false);

@@ -1,6 +1,5 @@
 package io.mainstay.head.http.topics;
 
-import io.mainstay.head.http.messaging.MessagingCallSupport;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
@@ -25,13 +24,13 @@ import java.util.function.Consumer;
 /// Manages topics under `/api/v1/messaging/topics`.
 ///
 /// @param logs `null` if this node serves no topics
-public record TopicAdminCalls(@Nullable TopicStore logs) {
+record TopicAdminCalls(@Nullable TopicStore logs) {
 
     private static final String TOPICS = "/api/v1/messaging/topics";
     private static final String TOPIC = TOPICS + "/{topic}";
     private static final String RECORDS = TOPIC + "/partitions/{partition}/records";
 
-    public List<AdminRoute> routes() {
+    List<AdminRoute> routes() {
         return List.of(
                 TopicRouteFactory.route(
                         HttpMethod.GET,
@@ -122,7 +121,7 @@ public record TopicAdminCalls(@Nullable TopicStore logs) {
     /// Creates the topic or, if it exists, adds partitions and applies the given settings.
     private static void put(AdminRequest request, TopicStore logs) {
         request.readBody(
-                MessagingCallSupport.BODY_BYTES,
+                TopicRouteFactory.BODY_BYTES,
                 body -> {
                     int partitions = body.intValue("partitions", 1, Integer.MAX_VALUE, 0);
                     Map<String, String> settings = body.stringMap("settings");

@@ -1,9 +1,9 @@
 package io.mainstay.head.http.topics;
 
-import io.mainstay.head.http.messaging.MessageJson;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.PayloadText;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.RecordSearch;
 import io.mainstay.topics.api.RecordSearch.RecordPreview;
@@ -110,12 +110,12 @@ final class TopicRecordCalls {
         byte[] value = record.value();
         boolean truncated = value != null && value.length < record.bytes();
         String text =
-                value == null ? "" : MessageJson.decodeUtf8(ByteBuffer.wrap(value), truncated);
+                value == null ? "" : PayloadText.decodeUtf8(ByteBuffer.wrap(value), truncated);
         fields.put(
                 "payload",
                 value == null
                         ? null
-                        : text == null ? MessageJson.base64(ByteBuffer.wrap(value)) : text);
+                        : text == null ? PayloadText.base64(ByteBuffer.wrap(value)) : text);
         fields.put("encoding", text == null ? "base64" : "text");
         fields.put("truncated", truncated);
         Map<String, @Nullable Object> headers = new LinkedHashMap<>();
@@ -129,7 +129,7 @@ final class TopicRecordCalls {
 
     /// Returns the bytes as UTF-8 text, or as hex if they are not valid UTF-8.
     private static String textOrHex(byte[] bytes) {
-        String text = MessageJson.decodeUtf8(ByteBuffer.wrap(bytes), true);
+        String text = PayloadText.decodeUtf8(ByteBuffer.wrap(bytes), true);
         return text == null ? "0x" + HexFormat.of().formatHex(bytes) : text;
     }
 }

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// Creates routes that respond with 503 on a node that serves no topics.
 final class TopicRouteFactory {
 
+    static final int BODY_BYTES = 256 << 10;
+
     private TopicRouteFactory() {}
 
     /// Handles a request with the service that it needs.

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 /// `/api/v1/jobs`: manages jobs, which call a service on a schedule.
 ///
 /// @param jobs `null` if this node does not run jobs
-public record JobCalls(@Nullable JobScheduler jobs) {
+record JobCalls(@Nullable JobScheduler jobs) {
 
     private static final int BODY_BYTES = 256 << 10;
 
@@ -29,7 +29,7 @@ public record JobCalls(@Nullable JobScheduler jobs) {
         void run(JobScheduler jobs, AdminRequest request) throws BadRequestException;
     }
 
-    public List<AdminRoute> routes() {
+    List<AdminRoute> routes() {
         return List.of(
                 route(HttpMethod.GET, "", AdminPermission.READ, JobCalls::list),
                 route(HttpMethod.PUT, "/{job}", AdminPermission.CHANGE, JobCalls::put),

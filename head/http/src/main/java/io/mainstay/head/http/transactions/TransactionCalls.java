@@ -26,7 +26,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// `/api/v1/transactions`: lets operators inspect and repair distributed transactions.
-public final class TransactionCalls {
+final class TransactionCalls {
 
     private static final int DEFAULT_LIMIT = 100;
     private static final int MAX_LIMIT = 1_000;
@@ -35,7 +35,7 @@ public final class TransactionCalls {
 
     private final @Nullable GlobalTransactionCoordinator transactions;
 
-    public TransactionCalls(@Nullable GlobalTransactionCoordinator transactions) {
+    TransactionCalls(@Nullable GlobalTransactionCoordinator transactions) {
         this.transactions = transactions;
     }
 
@@ -44,7 +44,7 @@ public final class TransactionCalls {
                 throws BadRequestException;
     }
 
-    public List<AdminRoute> routes() {
+    List<AdminRoute> routes() {
         return List.of(
                 route(
                         HttpMethod.GET,

@@ -1,0 +1,38 @@
+package io.mainstay.head.http;
+
+import io.mainstay.head.http.access.AccessRoutes;
+import io.mainstay.head.http.cluster.ClusterRoutes;
+import io.mainstay.head.http.coordination.CoordinationRoutes;
+import io.mainstay.head.http.gateway.GatewayRoutes;
+import io.mainstay.head.http.messaging.MessagingRoutes;
+import io.mainstay.head.http.node.NodeRoutes;
+import io.mainstay.head.http.registry.RegistryRoutes;
+import io.mainstay.head.http.router.AdminContext;
+import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.topics.TopicRoutes;
+import io.mainstay.head.http.transactions.TransactionRoutes;
+
+import java.util.List;
+import java.util.function.Function;
+
+/// Lists the packages that declare admin API routes. A new domain adds one line here.
+final class AdminModules {
+
+    private static final List<Function<AdminContext, List<AdminRoute>>> ALL =
+            List.of(
+                    NodeRoutes::of,
+                    ClusterRoutes::of,
+                    AccessRoutes::of,
+                    RegistryRoutes::of,
+                    MessagingRoutes::of,
+                    TopicRoutes::of,
+                    CoordinationRoutes::of,
+                    GatewayRoutes::of,
+                    TransactionRoutes::of);
+
+    private AdminModules() {}
+
+    static List<AdminRoute> routes(AdminContext context) {
+        return ALL.stream().flatMap(module -> module.apply(context).stream()).toList();
+    }
+}

@@ -1,0 +1,32 @@
+package io.mainstay.head.http.access;
+
+import io.mainstay.access.api.AccessControl;
+import io.mainstay.head.http.router.AdminContext;
+import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.PortAccess;
+import io.mainstay.messaging.api.Messaging;
+import io.mainstay.registry.api.ServiceRegistry;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// Declares the admin API routes for users, credentials and port access.
+public final class AccessRoutes {
+
+    private AccessRoutes() {}
+
+    public static List<AdminRoute> of(AdminContext context) {
+        AccessControl access = context.get(AccessControl.class);
+        Messaging messaging = context.find(Messaging.class);
+        PortAccess ports = context.ports();
+        List<AdminRoute> routes = new ArrayList<>();
+        routes.addAll(
+                new AccessCalls(access, ports, context.get(ServiceRegistry.class), messaging)
+                        .routes());
+        routes.addAll(
+                new UserCalls(access, !context.loopback(), messaging, ports::closedByNewUser)
+                        .routes());
+        routes.addAll(new CredentialCalls(access).routes());
+        return routes;
+    }
+}

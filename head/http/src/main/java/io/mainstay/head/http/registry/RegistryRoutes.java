@@ -1,0 +1,45 @@
+package io.mainstay.head.http.registry;
+
+import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.AuthPort;
+import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.http.router.AdminContext;
+import io.mainstay.head.http.router.AdminPermission;
+import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.push.PushEngine;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// Declares the admin API routes for the service registry.
+public final class RegistryRoutes {
+
+    private RegistryRoutes() {}
+
+    public static List<AdminRoute> of(AdminContext context) {
+        ServiceRegistry registry = context.get(ServiceRegistry.class);
+        RegistryEventStreams events =
+                new RegistryEventStreams(
+                        registry,
+                        (principal, namespace) -> isStillAuthorized(context, principal, namespace));
+        List<AdminRoute> routes = new ArrayList<>();
+        routes.addAll(new RegistryCalls(registry, events).routes());
+        routes.addAll(new SubscriberCalls(context.get(PushEngine.class)).routes());
+        return routes;
+    }
+
+    /// Re-checks whether a principal that was authorized earlier can still read the namespace.
+    private static boolean isStillAuthorized(
+            AdminContext context, ClientPrincipal principal, String namespace) {
+        if (principal.name().isEmpty()) {
+            return !context.ports().requiresAuth(AuthPort.HTTP);
+        }
+        return context.get(AccessControl.class)
+                .user(principal.name())
+                .map(user -> new ClientPrincipal(user.name(), user.role(), user.namespaces()))
+                .filter(current -> AdminPermission.READ_NAMESPACE.isGrantedTo(current.role()))
+                .filter(current -> AdminPermission.READ_NAMESPACE.appliesIn(current, namespace))
+                .isPresent();
+    }
+}

@@ -1,0 +1,23 @@
+package io.mainstay.head.http.transactions;
+
+import io.mainstay.head.http.router.AdminContext;
+import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// Declares the admin API routes for transactions and jobs.
+public final class TransactionRoutes {
+
+    private TransactionRoutes() {}
+
+    public static List<AdminRoute> of(AdminContext context) {
+        GlobalTransactionCoordinator transactions =
+                context.find(GlobalTransactionCoordinator.class);
+        List<AdminRoute> routes = new ArrayList<>();
+        routes.addAll(new TransactionCalls(transactions).routes());
+        routes.addAll(new JobCalls(transactions == null ? null : transactions.jobs()).routes());
+        return routes;
+    }
+}
