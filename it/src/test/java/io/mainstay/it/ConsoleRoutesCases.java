@@ -1,0 +1,37 @@
+package io.mainstay.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.testkit.TestHttp;
+
+import org.junit.jupiter.api.Test;
+
+import java.nio.file.Path;
+
+/// Tests the console's Routes page.
+abstract class ConsoleRoutesCases extends ConsoleCases {
+
+    @Test
+    void requestIsTestedOnTheRoutesPage() throws Exception {
+        String routes = node.httpUrl() + "/api/v1/gateway/routes/";
+        String route =
+                "{\"uri\":\"no://op\",\"predicates\":[\"Path=/orders/{id}\"%s],\"filters\":[\"%s\"]}";
+        TestHttp.call(
+                "PUT", routes + "beta", route.formatted(",\"Header=X-Beta\"", "PrefixPath=/b"));
+        TestHttp.call("PUT", routes + "orders", route.formatted("", "SetRequestHeader=X-Id,{id}"));
+        try {
+            browser.click("Routes");
+            browser.awaitText("h1", "Routes");
+            browser.awaitText(".list tbody tr", "orders");
+            browser.script(
+                    "const form = document.querySelector('.trial form'); form.url.value = '/orders/42'; form.requestSubmit()");
+            browser.awaitText(".outcome", "responds directly with 200");
+            browser.awaitText(".outcome .step", "+ X-Id: 42");
+            browser.awaitText(".outcome li", "does not match Header=X-Beta");
+            assertThat(browser.errors()).isEmpty();
+        } finally {
+            TestHttp.call("DELETE", routes + "beta", "");
+            TestHttp.call("DELETE", routes + "orders", "");
+        }
+    }
+}

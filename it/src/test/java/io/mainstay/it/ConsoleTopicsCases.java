@@ -1,0 +1,78 @@
+package io.mainstay.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+
+/// Tests the console's pages for Kafka topics and consumer groups.
+abstract class ConsoleTopicsCases extends ConsoleCases {
+
+    @Test
+    void topicsShowLagAndGroupOffsetsAreReset() throws Exception {
+        browser.click("Topics");
+        browser.awaitText(".notice", "bootstrap.servers=127.0.0.1:" + node.kafkaPort());
+        browser.click("New topic\u2026");
+        browser.fill("name", "payments");
+        browser.fill("partitions", "2");
+        browser.fill("settings", "retention.ms=60000000");
+        browser.click("Create");
+        browser.awaitText("h1", "payments");
+        browser.awaitText(".fields, table", "60000000");
+
+        readOneOfThree("billing", new TopicPartition("payments", 0));
+        browser.click("All topics");
+        browser.awaitText(".list tbody tr", "payments");
+        browser.click("Consumer groups");
+        browser.awaitText(".list tbody tr", "billing");
+        browser.click("billing");
+        browser.awaitText("tbody tr", "payments");
+        browser.awaitText(".plot", "Lag");
+        browser.awaitText("[data-label=lag]", "2");
+
+        browser.click("Reset offsets\u2026");
+        browser.click("Preview");
+        browser.awaitText("dialog li", "partition 0: from 1 to 0");
+        browser.click("Reset");
+        browser.awaitText("[data-label=lag]", "3");
+
+        browser.click("payments");
+        browser.awaitText("h1", "payments");
+        browser.click("Browse");
+        browser.awaitText("[aria-label=Records] tbody th", "record 2");
+        browser.click("Delete\u2026");
+        browser.click("Delete");
+        browser.awaitText(".notice", "No topics.");
+        assertThat(browser.errors()).isEmpty();
+    }
+
+    private void readOneOfThree(String group, TopicPartition from) throws Exception {
+        Map<String, Object> client =
+                Map.of("bootstrap.servers", "127.0.0.1:" + node.kafkaPort(), "group.id", group);
+        try (KafkaProducer<String, String> producer =
+                        new KafkaProducer<>(
+                                client, new StringSerializer(), new StringSerializer());
+                KafkaConsumer<String, String> consumer =
+                        new KafkaConsumer<>(
+                                client, new StringDeserializer(), new StringDeserializer())) {
+            for (int i = 0; i < 3; i++) {
+                producer.send(
+                                new ProducerRecord<>(
+                                        from.topic(), from.partition(), "", "record " + i))
+                        .get();
+            }
+            consumer.assign(List.of(from));
+            consumer.commitSync(Map.of(from, new OffsetAndMetadata(1)));
+        }
+    }
+}
