@@ -58,7 +58,7 @@ public final class Audit {
         Set<String> paid = texts("order", "select id from orders where state = 'PAID'");
         Set<String> taken = texts("payment", "select order_id from payment where state = 'TAKEN'");
         int payments = number("payment", "select count(*) from payment where state = 'TAKEN'");
-        Set<String> told = texts("notification", "select order_id from told");
+        Set<String> notified = texts("notification", "select order_id from notified");
         check("never oversold", sold <= amount, "%d of %d sold".formatted(sold, amount));
         check(
                 "every sold piece belongs to a paid order",
@@ -75,6 +75,6 @@ public final class Audit {
                 "every reservation is settled",
                 reserved == 0 && held == 0 && open == 0,
                 "%d pieces, %d payments and %d orders in between".formatted(reserved, held, open));
-        check("every customer is told", told.equals(paid), told.size() + " told");
+        check("every customer is notified", notified.equals(paid), notified.size() + " notified");
     }
 }

@@ -24,18 +24,18 @@ class Notification {
     Notification(Barriers barriers, JdbcTemplate jdbc) {
         this.barriers = barriers;
         jdbc.execute(
-                "create table if not exists told (order_id varchar(80) primary key, times int not null)");
+                "create table if not exists notified (order_id varchar(80) primary key, times int not null)");
     }
 
-    @PostMapping("/branch/tell")
-    ResponseEntity<Map<String, String>> tell(HttpServletRequest call, @RequestBody Purchase paid)
+    @PostMapping("/branch/notify")
+    ResponseEntity<Map<String, String>> notifyCustomer(HttpServletRequest call, @RequestBody Purchase paid)
             throws SQLException {
         return barriers.answer(
                 call,
                 connection ->
                         change(
                                 connection,
-                                "merge into told t using (values (?)) n (id) on t.order_id = n.id when matched then update set times = times + 1 when not matched then insert values (n.id, 1)",
+                                "merge into notified t using (values (?)) n (id) on t.order_id = n.id when matched then update set times = times + 1 when not matched then insert values (n.id, 1)",
                                 paid.order()));
     }
 }

@@ -116,7 +116,7 @@ class OrderStates {
         transactions
                 .message("lb://ORDER/branch/was-closed")
                 .to(
-                        "lb://NOTIFICATION/branch/tell",
+                        "lb://NOTIFICATION/branch/notify",
                         "{\"order\":\"" + purchase.order() + "\",\"card\":\"\"}")
                 .send(
                         barriers.database(),
