@@ -300,7 +300,15 @@ public final class AdminClient {
                 status == 401
                         ? " Pass --token (or MAINSTAY_TOKEN), or --user with MAINSTAY_PASSWORD."
                         : "";
-        return new CliException(ExitCode.ofStatus(status), message + hint);
+        return new CliException(ExitCode.ofStatus(status), message + hint, errorCode(body));
+    }
+
+    private static String errorCode(String body) {
+        try {
+            return CliJson.member(CliJson.parse(body), "code") instanceof String code ? code : "";
+        } catch (CliException notJson) {
+            return "";
+        }
     }
 
     private String errorMessage(int status, String body) {

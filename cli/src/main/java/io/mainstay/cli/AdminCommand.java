@@ -56,6 +56,7 @@ public abstract class AdminCommand implements Callable<Integer>, CompletionSourc
         if (listing != null) {
             listing.validate();
         }
+        prepare();
         AdminClient client = server.client();
         try {
             return listing != null && listing.isWatching()
@@ -96,6 +97,14 @@ public abstract class AdminCommand implements Callable<Integer>, CompletionSourc
     /// on the command.
     protected String idsPath() {
         return "";
+    }
+
+    /// Runs before the client is created, and so before any password prompt.
+    protected void prepare() {}
+
+    /// Returns whether an option is on the command line, as opposed to in the environment.
+    protected final boolean isOnCommandLine(String option) {
+        return commandLine().getParseResult().hasMatchedOption(option);
     }
 
     /// Runs the command and returns the exit code.

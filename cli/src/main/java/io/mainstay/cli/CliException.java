@@ -6,15 +6,27 @@ public final class CliException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final int exitCode;
+    private final String errorCode;
 
     public CliException(int exitCode, String message) {
+        this(exitCode, message, "");
+    }
+
+    CliException(int exitCode, String message, String errorCode) {
         super(message);
         this.exitCode = exitCode;
+        this.errorCode = errorCode;
     }
 
     public CliException(int exitCode, String message, Throwable cause) {
         super(message, cause);
         this.exitCode = exitCode;
+        this.errorCode = "";
+    }
+
+    /// Returns the `code` of the node's error response; empty if there is none.
+    public String errorCode() {
+        return errorCode;
     }
 
     public int exitCode() {

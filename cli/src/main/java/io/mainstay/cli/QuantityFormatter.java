@@ -1,5 +1,6 @@
 package io.mainstay.cli;
 
+import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.Locale;
 
@@ -37,6 +38,25 @@ public final class QuantityFormatter {
         return ms >= 10_000
                 ? time.toSeconds() + " s"
                 : ms >= 1_000 ? String.format(Locale.ROOT, "%.1f s", ms / 1e3) : ms + " ms";
+    }
+
+    /// Formats a count with a regular noun: `1 queue`, `1200 queues`.
+    public static String plural(long count, String noun) {
+        return count + " " + inflect(count, noun);
+    }
+
+    /// Like [#plural(long, String)], for the count in a field of a response.
+    public static String plural(@Nullable Object response, String field, String noun) {
+        return plural(CliJson.member(response, field) instanceof Number count ? count.longValue() : 0, noun);
+    }
+
+    /// Like [#plural(long, String)], with thousands separators: `1,200 queues`.
+    static String groupedPlural(long count, String noun) {
+        return count(count) + " " + inflect(count, noun);
+    }
+
+    private static String inflect(long count, String noun) {
+        return count == 1 ? noun : noun + "s";
     }
 
     /// Formats `1234567` as `1,234,567`.

@@ -1,5 +1,6 @@
 package io.mainstay.cli;
 
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Option;
@@ -124,6 +125,26 @@ public final class ServerOptions {
         return !isGiven(resolved.token())
                 && isGiven(resolved.user())
                 && System.getenv("MAINSTAY_PASSWORD") == null;
+    }
+
+    /// Takes every option that is not on the command line from `saved`, instead of from the
+    /// environment, which may describe another node. The token and the user are replaced together.
+    public void defaultTo(SavedServer saved, Predicate<String> isOnCommandLine) {
+        boolean hasServer = isOnCommandLine.test("--server");
+        // A full URL, so that it is not looked up as the name of another saved server.
+        server = parseAddress(hasServer && server != null ? server.strip() : saved.url()).toString();
+        boolean hasToken = isOnCommandLine.test("--token");
+        boolean hasUser = isOnCommandLine.test("--user");
+        if (hasToken || hasUser) {
+            token = hasToken ? token : null;
+            user = hasUser ? user : null;
+        } else {
+            token = saved.token();
+            user = saved.user();
+        }
+        if (!isOnCommandLine.test("--ca")) {
+            ca = saved.ca();
+        }
     }
 
     /// Returns these options in the form that `mainstay server create` stores.

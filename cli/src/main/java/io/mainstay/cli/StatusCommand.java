@@ -107,8 +107,8 @@ public final class StatusCommand extends AdminCommand {
         out.println(
                 "%s with %s; %s."
                         .formatted(
-                                pluralize(number(overview, "registry.services"), "service"),
-                                pluralize(number(overview, "registry.instances"), "instance"),
+                                QuantityFormatter.groupedPlural(number(overview, "registry.services"), "service"),
+                                QuantityFormatter.groupedPlural(number(overview, "registry.instances"), "instance"),
                                 messagingSummary(overview)));
         String open = openPorts(overview);
         if (!open.isEmpty()) {
@@ -123,12 +123,12 @@ public final class StatusCommand extends AdminCommand {
                 ? "queue stats require authentication, pass --user or --token"
                 : "%s with %s, %s"
                         .formatted(
-                                pluralize(number(overview, "messaging.queues"), "queue"),
-                                pluralize(
+                                QuantityFormatter.groupedPlural(number(overview, "messaging.queues"), "queue"),
+                                QuantityFormatter.groupedPlural(
                                         number(overview, "messaging.ready")
                                                 + number(overview, "messaging.unacked"),
                                         "message"),
-                                pluralize(number(overview, "messaging.connections"), "connection"));
+                                QuantityFormatter.groupedPlural(number(overview, "messaging.connections"), "connection"));
     }
 
     /// Describes the listeners that require no authentication; empty if there are none.
@@ -150,10 +150,6 @@ public final class StatusCommand extends AdminCommand {
                         + ". 'mainstay access close' requires authentication on one listener, 'mainstay user create' on all.";
     }
 
-    private static String pluralize(long count, String what) {
-        return QuantityFormatter.count(count) + " " + what + (count == 1 ? "" : "s");
-    }
-
     private static long number(@Nullable Object overview, String path) {
         return CliJson.at(overview, path) instanceof Number number ? number.longValue() : 0;
     }
@@ -171,6 +167,8 @@ public final class StatusCommand extends AdminCommand {
                             addRows(to, name.isEmpty() ? "" + inner : name + "." + inner, leaf));
         } else if (name.equals("groups") && value instanceof List<?> groups) {
             addGroupRows(to, groups);
+        } else if (name.equals("health.problems") && value instanceof List<?> problems) {
+            addProblemRows(to, name, problems);
         } else if (value instanceof Long || value instanceof Integer) {
             number(to, ROW_LABELS.getOrDefault(name, name), ((Number) value).longValue());
         } else {
@@ -187,6 +185,16 @@ public final class StatusCommand extends AdminCommand {
             }
         }
         to.row(name, QuantityFormatter.count(number));
+    }
+
+    /// Adds a row with the code and text of each problem. The summary above has the advice.
+    private static void addProblemRows(TextTable to, String name, List<?> problems) {
+        if (problems.isEmpty()) {
+            to.row(name, problems);
+        }
+        for (Object problem : problems) {
+            to.row(name, CliJson.member(problem, "code") + ": " + CliJson.member(problem, "problem"));
+        }
     }
 
     /// Adds a row with the raft group counts, and one for each group in which this node is neither

@@ -57,8 +57,8 @@ final class StatusHistoryPrinter {
         List<?> events = CliJson.list(history, "events");
         if (events.size() > MAX_EVENTS) {
             out.println(
-                    "%d earlier events omitted; -o json shows all"
-                            .formatted(events.size() - MAX_EVENTS));
+                    "%s omitted; -o json shows all"
+                            .formatted(QuantityFormatter.plural(events.size() - MAX_EVENTS, "earlier event")));
         }
         if (events.isEmpty()) {
             out.println("No events.");

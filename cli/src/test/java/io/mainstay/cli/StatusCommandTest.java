@@ -30,6 +30,20 @@ class StatusCommandTest {
     }
 
     @Test
+    void tableHasOneRowPerProblem() {
+        StringWriter out = new StringWriter();
+        StatusCommand.table(
+                        CliJson.parse(
+                                """
+                                {"health":{"problems":[{"code":"a","problem":"First","advice":"x"},
+                                  {"code":"b","problem":"Second","advice":"y"}]}}
+                                """))
+                .print(new PrintWriter(out), false);
+        assertThat(out.toString().lines().skip(1))
+                .containsExactly("health.problems  a: First", "health.problems  b: Second");
+    }
+
+    @Test
     void healthOfAnOlderNodeIsDerivedFromItsRaftGroups() {
         assertThat(
                         HealthSummary.of(CliJson.parse("{\"groups\":[{\"role\":\"LEADER\"}]}"))

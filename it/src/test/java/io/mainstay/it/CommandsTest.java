@@ -2,6 +2,7 @@ package io.mainstay.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.net.URI;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
@@ -20,6 +21,7 @@ import java.util.Map;
 class CommandsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final int NOT_FOUND = 5;
     private static final int CONFLICT = 6;
     private static final int INTERRUPTED = 130;
 
@@ -81,7 +83,15 @@ class CommandsTest {
                 .isEqualTo(CONFLICT);
         assertThat(program.run(noServer, "server", "save", "mine", "--server", url).exitCode())
                 .isZero();
+        String moved = "http://localhost:" + URI.create(url).getPort();
+        assertThat(program.run(noServer, "server", "update", "mine", "--server", moved).out())
+                .contains(moved);
+        // MAINSTAY_SERVER does not replace the saved address.
+        assertThat(program.run(environment(), "server", "update", "mine", "--ca=").out())
+                .contains(moved);
         assertThat(program.run(noServer, "server", "remove", "mine").exitCode()).isZero();
+        assertThat(program.run(noServer, "server", "update", "mine", "--server", url).exitCode())
+                .isEqualTo(NOT_FOUND);
     }
 
     @Test

@@ -22,27 +22,25 @@ class CommandConventionsTest {
 
     private static final String ALL = "list show create update delete";
 
-    private static final String WITHOUT_UPDATE = "list show create delete";
-
-    /// The verbs of each resource. One is missing if the admin API has no such operation, and
-    /// `update` also if it could not keep the omitted fields.
+    /// The verbs of each resource. One is missing if the admin API has no such operation. An immutable
+    /// resource has an `update` that explains why it fails.
     private static final Map<String, String> RESOURCES =
             Map.ofEntries(
                     Map.entry("access", "show"),
-                    Map.entry("binding", WITHOUT_UPDATE),
-                    Map.entry("cache", WITHOUT_UPDATE),
+                    Map.entry("binding", ALL),
+                    Map.entry("cache", ALL),
                     Map.entry("config", "show"),
                     Map.entry("connection", "list show delete"),
-                    Map.entry("exchange", WITHOUT_UPDATE),
-                    Map.entry("filter", WITHOUT_UPDATE),
+                    Map.entry("exchange", ALL),
+                    Map.entry("filter", ALL),
                     Map.entry("group", "list show"),
                     Map.entry("job", ALL),
                     Map.entry("permission", ALL),
-                    Map.entry("policy", WITHOUT_UPDATE),
-                    Map.entry("queue", WITHOUT_UPDATE),
-                    Map.entry("registry", WITHOUT_UPDATE),
-                    Map.entry("route", WITHOUT_UPDATE),
-                    Map.entry("server", WITHOUT_UPDATE),
+                    Map.entry("policy", ALL),
+                    Map.entry("queue", ALL),
+                    Map.entry("registry", ALL),
+                    Map.entry("route", ALL),
+                    Map.entry("server", ALL),
                     Map.entry("topic", ALL),
                     Map.entry("transaction", "list show"),
                     Map.entry("user", ALL),

@@ -2,6 +2,8 @@ package io.mainstay.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.LinkedHashMap;
+import java.nio.file.Files;
 import io.mainstay.cli.AdminCliMain;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliJson;
@@ -105,6 +107,131 @@ class CreateAndUpdateCommandsTest {
 
         run("job set " + job + "third");
         assertThat(run("job show report")).contains("/third").doesNotContain("Europe/Berlin");
+    }
+
+    private static Map<String, Object> fields(String showCommand, String... names) {
+        Object shown = CliJson.parse(run(showCommand + " -o json"));
+        Map<String, Object> fields = new LinkedHashMap<>();
+        for (String name : names) {
+            fields.put(name, CliJson.member(shown, name));
+        }
+        return fields;
+    }
+
+    @Test
+    void routeUpdateKeepsNamedArgumentsAndSecrets(@TempDir Path directory) throws Exception {
+        Path file =
+                Files.writeString(
+                        directory.resolve("application.yml"),
+                        """
+                        spring.cloud.gateway.routes:
+                          - id: shop
+                            uri: lb://shop
+                            order: 7
+                            metadata: {response-timeout: 5000}
+                            predicates:
+                              - Path=/a/**,/b/**
+                              - name: Method
+                                args: {methods: [POST, GET]}
+                            filters:
+                              - AddRequestHeader=X-Key,secret
+                              - name: SetRequestHeader
+                                args: {name: Accept, value: "text/html, text/plain"}
+                              - name: Retry
+                                args: {retries: 2}
+                        """);
+        run(ExitCode.NOT_FOUND, "route update shop --order 1");
+        run("route import --add " + file);
+        String[] kept = {"order", "predicates", "filters", "metadata"};
+        Map<String, Object> before = fields("route show shop", kept);
+        run(ExitCode.USAGE, "route update shop");
+
+        // The node compares the stored definitions, not their text.
+        assertThat(run("route update shop --order 7 -o json")).contains("\"changed\":[]");
+        run("route update shop --uri lb://other");
+        assertThat(fields("route show shop", kept)).isEqualTo(before);
+
+        run("route update shop --no-filters --set connect-timeout=900 --unset response-timeout");
+        assertThat(run("route show shop -o json"))
+                .contains("lb://other", "/b/**", "\"filters\":[]", "{\"connect-timeout\":\"900\"}");
+    }
+
+    @Test
+    void routeUpdateKeepsTheOrderOfArgumentsWhereItMatters(@TempDir Path directory) throws Exception {
+        Path file =
+                Files.writeString(
+                        directory.resolve("application.yml"),
+                        """
+                        spring.cloud.gateway.routes:
+                          - id: trimmed
+                            uri: lb://shop
+                            predicates: [Path=/c/**]
+                            filters:
+                              - name: RemoveJsonAttributesResponseBody
+                                args: {fieldList: [id, color], deleteRecursively: true}
+                        """);
+        run("route import --add " + file);
+
+        run("route update trimmed --order 1");
+
+        assertThat(run("route show trimmed")).containsSubsequence(": id", ": color", ": true");
+        assertThat(run("route update trimmed --order 1 -o json")).contains("\"changed\":[]");
+    }
+
+    @Test
+    void policyUpdateMergesSettingsAndLeavesTheOperatorPolicy() {
+        run("policy create caps ^o --operator --definition max-length=9");
+        run(ExitCode.NOT_FOUND, "policy update caps --priority 1");
+        run("policy create caps ^q --apply-to queues --priority 3 --definition max-length=5 --definition message-ttl=60 --definition overflow=reject-publish");
+
+        run(ExitCode.USAGE, "policy update caps --unset message-tll");
+        run("policy update caps --definition max-length=6 --unset message-ttl");
+
+        assertThat(fields("policy show caps", "pattern", "applyTo", "priority", "definition").values())
+                .containsExactly("^q", "queues", 3, Map.of("max-length", 6, "overflow", "reject-publish"));
+        assertThat(fields("policy show caps --operator", "pattern", "definition").values())
+                .containsExactly("^o", Map.of("max-length", 9));
+    }
+
+    @Test
+    void instanceUpdateKeepsOmittedFieldsAndOverrides() {
+        run(ExitCode.NOT_FOUND, "registry update B b --port 81");
+        run("registry create B b --host old --port 80 --secure-port 443 --zone z --weight 7 --lease 7200 --metadata a=1");
+        run("registry weight B b 50");
+        run("registry status B b OUT_OF_SERVICE");
+        String[] kept = {"port", "securePort", "zone", "weight", "ownWeight", "status", "override", "leaseDurationMs"};
+        Map<String, Object> before = fields("registry show B b", kept);
+
+        run("registry update B b --host new --metadata b=2 --yes");
+
+        assertThat(fields("registry show B b", kept)).isEqualTo(before);
+        assertThat(fields("registry show B b", "host", "ip", "metadata").values())
+                .containsExactly("new", "new", Map.of("a", "1", "b", "2"));
+        run("registry update B b --ip 10.0.0.1 --yes");
+        run("registry update B b --host newer --yes");
+        assertThat(fields("registry show B b", "ip")).containsValue("10.0.0.1");
+    }
+
+    @Test
+    void instanceWithAHeartbeatIntervalIsNotUpdated() {
+        client("Bearer " + token)
+                .put(
+                        "/registry/instances/C/c",
+                        Map.of("host", "h", "port", 80, "leaseIntervalMs", 30_000));
+        run(ExitCode.CONFLICT, "registry update C c --port 81 --yes");
+        assertThat(fields("registry show C c", "port")).containsValue(80);
+    }
+
+    @Test
+    void cacheUpdateKeepsTheValueAndRequiresATtl() {
+        run(ExitCode.NOT_FOUND, "cache update pages home first --seconds 600");
+        run("cache create pages home first");
+
+        run(ExitCode.USAGE, "cache update pages home second");
+        run("cache update pages home --seconds 900");
+        assertThat(run("cache show pages home").strip()).isEqualTo("first");
+        run("cache update pages home second --seconds 900");
+        assertThat(run("cache show pages home").strip()).isEqualTo("second");
     }
 
     @Test

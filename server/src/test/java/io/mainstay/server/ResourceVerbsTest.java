@@ -2,6 +2,8 @@ package io.mainstay.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import io.mainstay.cli.AdminCliMain;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliJson;
@@ -88,6 +90,43 @@ class ResourceVerbsTest {
         run("binding add amq.topic orders --key order.# --argument region=eu");
         assertThat(run("binding show amq.topic orders")).contains("order.#", "\"region\":\"eu\"");
         run(ExitCode.NOT_FOUND, "binding show amq.topic orders --to-exchange");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "filter update products --expected 5, size (--expected)",
+        "queue update orders --argument x-max-length=5, arguments of a queue",
+        "exchange update events --type topic, arguments of an exchange",
+        "binding update events orders --key k, routing key"
+    })
+    void updateOfAnImmutableResourceNamesWhatIsFixed(String command, String fixed) {
+        assertThat(run(ExitCode.USAGE, command)).contains("not supported", fixed);
+    }
+
+    @Test
+    void delayedPublishIsReportedAsScheduled() {
+        run("exchange create later --type x-delayed-message --argument x-delayed-type=direct");
+        run("queue create reminders");
+        run("binding create later reminders --key k");
+        assertThat(run("publish k hi --exchange later --header x-delay=3600000"))
+                .startsWith("scheduled");
+        assertThat(run("publish k hi --exchange later")).startsWith("published to 1 queue");
+        run("binding create amq.direct reminders --key k");
+        assertThat(run("publish k hi --exchange amq.direct --header x-delay=3600000"))
+                .startsWith("published to 1 queue");
+    }
+
+    @Test
+    void heldLockIsReportedAndADifferentSizeIsNotAwaited() {
+        AdminClient admin =
+                new AdminClient(URI.create(node.addresses().get("http")), null, null, Duration.ofMinutes(1));
+        Object session = admin.post("/coordination/sessions", Map.of("timeoutMs", 120_000));
+        admin.put("/coordination/locks/report", Map.of("session", CliJson.member(session, "session")));
+
+        assertThat(run(ExitCode.CONFLICT, "lock report --wait 0 true"))
+                .contains("lock report is held by another client")
+                .doesNotContain("allowed");
+        assertThat(run(ExitCode.CONFLICT, "semaphore report --of 3 true")).doesNotContain("not run");
     }
 
     @Test

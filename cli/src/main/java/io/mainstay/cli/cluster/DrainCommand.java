@@ -1,5 +1,6 @@
 package io.mainstay.cli.cluster;
 
+import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
@@ -65,7 +66,7 @@ final class DrainCommand extends AdminCommand {
                 (remaining = countLedGroups(client, nodeId)) > 0;
                 waitedMs += POLL_INTERVAL_MS) {
             if (remaining != previous && !isJsonOutput() && !isQuiet()) {
-                out().println("The node still leads " + remaining + " raft groups.");
+                out().println("The node still leads " + QuantityFormatter.plural(remaining, "raft group") + ".");
                 out().flush();
             }
             previous = remaining;
@@ -73,8 +74,7 @@ final class DrainCommand extends AdminCommand {
                 throw new CliException(
                         ExitCode.TIMEOUT,
                         "drain timed out: the node still leads "
-                                + countLedGroups(client, nodeId)
-                                + " raft groups; leadership is not transferred while a node is down or has just rejoined");
+                                + QuantityFormatter.plural(countLedGroups(client, nodeId), "raft group") + "; leadership is not transferred while a node is down or has just rejoined");
             }
             try {
                 TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);

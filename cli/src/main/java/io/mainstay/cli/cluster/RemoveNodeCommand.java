@@ -1,5 +1,6 @@
 package io.mainstay.cli.cluster;
 
+import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
@@ -99,7 +100,7 @@ final class RemoveNodeCommand extends AdminCommand {
                 return;
             }
             if (votes != previous && !isJsonOutput() && !isQuiet()) {
-                out().println("The node is still a voter in " + votes + " raft groups.");
+                out().println("The node is still a voter in " + QuantityFormatter.plural(votes, "raft group") + ".");
                 out().flush();
             }
             previous = votes;

@@ -1,5 +1,6 @@
 package io.mainstay.cli.cluster;
 
+import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
@@ -174,7 +175,7 @@ final class ReplaceNodeCommand extends AdminCommand {
             String state =
                     votes == 0
                             ? "The old node is no longer a voter in any raft group."
-                            : "The old node is still a voter in " + votes + " raft groups.";
+                            : "The old node is still a voter in " + QuantityFormatter.plural(votes, "raft group") + ".";
             if (printsProgress() && !state.equals(previousState)) {
                 out().println(state);
                 out().flush();

@@ -20,6 +20,7 @@ import picocli.CommandLine.Option;
     ListBloomFiltersCommand.class,
     ShowBloomFilterCommand.class,
     AddToBloomFilterCommand.class,
+    UpdateBloomFilterCommand.class,
     DeleteBloomFilterCommand.class,
     QueryBloomFilterCommand.class
 })

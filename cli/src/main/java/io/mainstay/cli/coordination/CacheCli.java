@@ -20,6 +20,7 @@ import picocli.CommandLine.Option;
     ListCachesCommand.class,
     GetCacheEntryCommand.class,
     CreateCacheEntryCommand.class,
+    UpdateCacheEntryCommand.class,
     SetCacheEntryCommand.class,
     DeleteCacheEntryCommand.class
 })

@@ -26,6 +26,7 @@ final class CliLockSession implements AutoCloseable {
     private static final int DEADLINE_PERCENT_OF_TIMEOUT = 90;
 
     private final AdminClient client;
+    private final String name;
     private final String path;
     private final String session;
     private final int sessionTimeoutMs;
@@ -41,6 +42,7 @@ final class CliLockSession implements AutoCloseable {
 
     CliLockSession(AdminClient client, String name, int requestedTimeoutMs) {
         this.client = client;
+        this.name = name;
         this.path = "/coordination/locks/" + AdminClient.encodeSegment(name);
         Object created =
                 client.post("/coordination/sessions", Map.of("timeoutMs", requestedTimeoutMs));
@@ -130,9 +132,14 @@ final class CliLockSession implements AutoCloseable {
             request.put("waitMs", (int) Math.clamp(remainingMs, 0, MAX_WAIT_PER_REQUEST_MS));
             try {
                 return ZnodeTreeOptions.number(client.put(path, request), "token");
-            } catch (CliException busy) {
-                if (busy.exitCode() != ExitCode.CONFLICT || remainingMs <= 0 || lost) {
-                    throw busy;
+            } catch (CliException failure) {
+                // Other conflicts, such as a different number of permits, are not retried.
+                if (!failure.errorCode().equals("busy")) {
+                    throw failure;
+                }
+                if (remainingMs <= 0 || lost) {
+                    String state = waitSeconds <= 0 || lost ? "is held by another client" : "is still held by another client after " + waitSeconds + " s";
+                    throw new CliException(ExitCode.CONFLICT, "lock " + name + " " + state + "; the program was not run", failure);
                 }
             }
         }

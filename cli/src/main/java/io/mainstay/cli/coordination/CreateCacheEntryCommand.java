@@ -15,7 +15,7 @@ final class CreateCacheEntryCommand extends SetCacheEntryCommand {
 
     @Override
     protected int run(AdminClient client) {
-        Existence.requireAbsent(() -> client.get(path()), description(), "cache set");
+        Existence.requireAbsent(() -> client.get(path()), description(), "cache update");
         return super.run(client);
     }
 }

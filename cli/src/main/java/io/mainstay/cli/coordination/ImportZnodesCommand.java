@@ -1,5 +1,6 @@
 package io.mainstay.cli.coordination;
 
+import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
@@ -242,11 +243,9 @@ final class ImportZnodesCommand extends AdminCommand {
         result.put("zxid", source.zxid());
         printResult(
                 result,
-                "copied and verified %d znodes up to zxid 0x%x; skipped %d ephemeral znodes%s"
+                "copied and verified %s up to zxid 0x%x; skipped %s%s"
                         .formatted(
-                                source.all().size(),
-                                source.zxid(),
-                                source.ephemerals(),
-                                prune ? "; deleted %d znodes".formatted(pruned) : ""));
+                             QuantityFormatter.plural(source.all().size(), "znode"), source.zxid(), QuantityFormatter.plural(source.ephemerals(), "ephemeral znode"),
+                                prune ? "; deleted " + QuantityFormatter.plural(pruned, "znode") : ""));
     }
 }

@@ -1,5 +1,6 @@
 package io.mainstay.cli.coordination;
 
+import org.jspecify.annotations.Nullable;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
@@ -48,15 +49,20 @@ class SetCacheEntryCommand extends AdminCommand {
 
     @Override
     protected int run(AdminClient client) {
+        printResult(store(client, path(), text, seconds), key + " is set");
+        return ExitCode.OK;
+    }
+
+    /// @param value null to cache the key as absent
+    static @Nullable Object store(AdminClient client, String path, @Nullable Object value, int seconds) {
+        long ttlMs = (long) seconds * MILLIS_PER_SECOND;
         Object response =
-                client.put(
-                        path(), Map.of("value", text, "ttlMs", (long) seconds * MILLIS_PER_SECOND));
+                client.put(path, value == null ? Map.of("ttlMs", ttlMs) : Map.of("value", value, "ttlMs", ttlMs));
         if (!Boolean.TRUE.equals(CliJson.member(response, "kept"))) {
             throw new CliException(
                     ExitCode.FAILED,
                     "the entry was not stored: the cache cannot be updated at the moment");
         }
-        printResult(response, key + " is set");
-        return ExitCode.OK;
+        return response;
     }
 }

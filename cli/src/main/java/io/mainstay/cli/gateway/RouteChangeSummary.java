@@ -1,5 +1,6 @@
 package io.mainstay.cli.gateway;
 
+import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.TextTable;
 
@@ -32,7 +33,6 @@ final class RouteChangeSummary {
 
     /// Formats the number of routes: `1 route`, `3 routes`.
     static String routeCount(@Nullable Object response) {
-        String count = String.valueOf(CliJson.member(response, "routes"));
-        return count + (count.equals("1") ? " route" : " routes");
+        return QuantityFormatter.plural(response, "routes", "route");
     }
 }

@@ -20,6 +20,7 @@ import picocli.CommandLine.Option;
     ShowRouteCommand.class,
     ImportRoutesCommand.class,
     CreateRouteCommand.class,
+    UpdateRouteCommand.class,
     DeleteRouteCommand.class,
     ExplainRouteCommand.class,
     RouteHistoryCommand.class,

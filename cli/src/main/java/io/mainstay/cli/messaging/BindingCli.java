@@ -16,6 +16,7 @@ import picocli.CommandLine.Option;
     ListBindingsCommand.class,
     ShowBindingCommand.class,
     CreateBindingCommand.class,
+    UpdateBindingCommand.class,
     DeleteBindingCommand.class
 })
 public final class BindingCli {

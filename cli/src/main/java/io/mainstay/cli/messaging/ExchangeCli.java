@@ -16,6 +16,7 @@ import picocli.CommandLine.Option;
     ListExchangesCommand.class,
     ShowExchangeCommand.class,
     CreateExchangeCommand.class,
+    UpdateExchangeCommand.class,
     DeleteExchangeCommand.class
 })
 public final class ExchangeCli {

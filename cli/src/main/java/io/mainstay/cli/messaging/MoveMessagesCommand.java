@@ -1,5 +1,6 @@
 package io.mainstay.cli.messaging;
 
+import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
@@ -70,9 +71,9 @@ final class MoveMessagesCommand extends MessagingAdminCommand {
         result.put("stopped", stopReason);
         printResult(
                 result,
-                "moved %d messages from %s to %s%s"
+                "moved %s from %s to %s%s"
                         .formatted(
-                                moved,
+QuantityFormatter.plural(moved, "message"),
                                 TextTable.text(queue),
                                 TextTable.text(target),
                                 stopReason.isEmpty()

@@ -16,6 +16,7 @@ import picocli.CommandLine.Option;
     ListPoliciesCommand.class,
     ShowPolicyCommand.class,
     CreatePolicyCommand.class,
+    UpdatePolicyCommand.class,
     DeletePolicyCommand.class
 })
 public final class PolicyCli {

@@ -1,5 +1,7 @@
 package io.mainstay.cli.messaging;
 
+import io.mainstay.cli.TextTable;
+import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
@@ -124,9 +126,33 @@ final class PublishCommand extends MessagingAdminCommand {
                     response, "message unroutable: no binding matches routing key '" + key + "'");
             return ExitCode.NOT_FOUND;
         }
+        long delayMs = delayMs();
         printResult(
-                response, "published to " + queues + (queues.equals("1") ? " queue" : " queues"));
+                response,
+                delayMs > 0 && isDelayedExchange(client)
+                        ? "scheduled: exchange %s routes it in %s"
+                                .formatted(TextTable.text(exchange), QuantityFormatter.millis(delayMs))
+                        : "published to " + QuantityFormatter.plural(response, "queues", "queue"));
         return ExitCode.OK;
+    }
+
+    /// Returns the `x-delay` header, which the node also accepts as a string; 0 if it is not an
+    /// integer.
+    private long delayMs() {
+        String delay = String.valueOf(parseValues(headers).get("x-delay"));
+        return delay.matches("[0-9]{1,18}") ? Long.parseLong(delay) : 0;
+    }
+
+    /// The publish response counts a delayed exchange's internal queue like any other queue.
+    private boolean isDelayedExchange(AdminClient client) {
+        try {
+            return !exchange.isEmpty()
+                    && "x-delayed-message"
+                            .equals(CliJson.member(client.get(path("exchanges", exchange)), "type"));
+        } catch (CliException lookupFailed) {
+            // The message is stored. A failure would make a script publish it again.
+            return false;
+        }
     }
 
     /// @param body the payload, its encoding and any other message fields from the input
@@ -177,6 +203,6 @@ final class PublishCommand extends MessagingAdminCommand {
     }
 
     private static String formatCount(long count) {
-        return count + (count == 1 ? " message" : " messages");
+        return QuantityFormatter.plural(count, "message");
     }
 }

@@ -1,5 +1,6 @@
 package io.mainstay.cli.messaging;
 
+import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
@@ -28,7 +29,7 @@ final class PurgeQueueCommand extends MessagingAdminCommand {
         Object response = client.post(path("queues", queue, "purge"), null);
         printResult(
                 response,
-                "purged " + CliJson.member(response, "messages") + " messages from " + queue);
+                "purged " + QuantityFormatter.plural(response, "messages", "message") + " from " + queue);
         return ExitCode.OK;
     }
 }

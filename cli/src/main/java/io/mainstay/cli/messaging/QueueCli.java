@@ -16,6 +16,7 @@ import picocli.CommandLine.Option;
     ListQueuesCommand.class,
     ShowQueueCommand.class,
     CreateQueueCommand.class,
+    UpdateQueueCommand.class,
     DeleteQueueCommand.class,
     PurgeQueueCommand.class,
     MoveMessagesCommand.class

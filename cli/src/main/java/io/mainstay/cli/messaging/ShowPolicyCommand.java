@@ -1,5 +1,6 @@
 package io.mainstay.cli.messaging;
 
+import org.jspecify.annotations.Nullable;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
@@ -26,16 +27,19 @@ final class ShowPolicyCommand extends MessagingAdminCommand {
 
     @Override
     protected int run(AdminClient client) {
-        Object response = client.get(path("policies"));
-        Object policy =
-                ListItemFinder.find(
-                        response,
-                        (operator ? "operator policy " : "policy ") + name,
-                        item ->
-                                name.equals(CliJson.member(item, "name"))
-                                        && Boolean.valueOf(operator)
-                                                .equals(CliJson.member(item, "operator")));
+        Object policy = find(client.get(path("policies")), name, operator);
         show(policy, () -> new TextTable("field", "value").addFlattened("", policy));
         return ExitCode.OK;
+    }
+
+    /// Finds a policy in the list response. An operator policy may share its name with a policy.
+    static Object find(@Nullable Object policies, String name, boolean operator) {
+        return ListItemFinder.find(
+                policies,
+                (operator ? "operator policy " : "policy ") + name,
+                item ->
+                        name.equals(CliJson.member(item, "name"))
+                                && Boolean.valueOf(operator)
+                                        .equals(CliJson.member(item, "operator")));
     }
 }

@@ -16,7 +16,7 @@ final class CreateInstanceCommand extends RegisterInstanceCommand {
 
     @Override
     protected int run(AdminClient client) {
-        Existence.requireAbsent(() -> client.get(path()), description(), "registry register");
+        Existence.requireAbsent(() -> client.get(path()), description(), "registry update");
         return super.run(client);
     }
 }

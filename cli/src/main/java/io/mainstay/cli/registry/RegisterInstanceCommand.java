@@ -88,10 +88,6 @@ class RegisterInstanceCommand extends RegistryAdminCommand {
         if (port == null && securePort == null) {
             throw new CliException(ExitCode.USAGE, "--port or --secure-port is required");
         }
-        if (leaseSeconds < 1 || leaseSeconds > MAX_LEASE_SECONDS) {
-            throw new CliException(
-                    ExitCode.USAGE, "--lease is " + leaseSeconds + ", allowed: 1 to 86400 seconds");
-        }
         Object response = client.put(path(), body());
         printResult(
                 response,
@@ -111,8 +107,17 @@ class RegisterInstanceCommand extends RegistryAdminCommand {
         if (!metadata.isEmpty()) {
             body.put("metadata", metadata);
         }
-        body.put("leaseDurationMs", leaseSeconds * 1_000);
+        body.put("leaseDurationMs", leaseMs(leaseSeconds));
         return body;
+    }
+
+    /// Validates the value of `--lease` and converts it to milliseconds.
+    static int leaseMs(int seconds) {
+        if (seconds < 1 || seconds > MAX_LEASE_SECONDS) {
+            throw new CliException(
+                    ExitCode.USAGE, "--lease is " + seconds + ", allowed: 1 to 86400 seconds");
+        }
+        return seconds * 1_000;
     }
 
     private static void putIfGiven(Map<String, Object> body, String name, @Nullable Object value) {

@@ -20,6 +20,7 @@ import picocli.CommandLine.Option;
     WatchRegistryCommand.class,
     ListSubscribersCommand.class,
     CreateInstanceCommand.class,
+    UpdateInstanceCommand.class,
     RegisterInstanceCommand.class,
     DeregisterInstanceCommand.class,
     OverrideInstanceStatusCommand.class,

@@ -20,7 +20,7 @@ final class CreateServerCommand extends SaveServerCommand {
     @Override
     protected int run(AdminClient client) {
         if (SavedServerStore.load().all().containsKey(name())) {
-            throw Existence.conflict("saved server " + name(), "server save");
+            throw Existence.conflict("saved server " + name(), "server update");
         }
         return super.run(client);
     }

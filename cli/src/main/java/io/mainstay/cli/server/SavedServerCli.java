@@ -19,6 +19,7 @@ import picocli.CommandLine.Option;
     ListServersCommand.class,
     ShowServerCommand.class,
     CreateServerCommand.class,
+    UpdateServerCommand.class,
     SaveServerCommand.class,
     RemoveServerCommand.class,
     UseServerCommand.class

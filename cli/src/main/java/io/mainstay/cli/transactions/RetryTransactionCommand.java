@@ -1,5 +1,6 @@
 package io.mainstay.cli.transactions;
 
+import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
@@ -60,7 +61,7 @@ final class RetryTransactionCommand extends AdminCommand {
                 // The transaction has made progress in the meantime.
             }
         }
-        printResult(Map.of("retried", count), count + " transactions retried");
+        printResult(Map.of("retried", count), QuantityFormatter.plural(count, "transaction") + " retried");
         return ExitCode.OK;
     }
 

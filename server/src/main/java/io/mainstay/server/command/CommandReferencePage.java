@@ -33,8 +33,8 @@ public final class CommandReferencePage {
             | `update` | | Changes an existing resource, and keeps what is omitted. Exit code 5 if it does not exist. |
             | `delete` | `remove` | Deletes a resource. |
 
-            Routes, policies, instances, cache entries and saved servers have no `update`. Replace them entirely with
-            `route create`, `policy create`, `registry register`, `cache set` or `server save`.
+            Where `update` reads a resource and writes it back, it can overwrite another client's change in between. Queues,
+            exchanges, bindings and Bloom filters are immutable: their `update` exits with code 2 and names the alternative.
             """;
 
     private CommandReferencePage() {}
