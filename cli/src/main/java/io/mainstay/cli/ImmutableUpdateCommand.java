@@ -2,6 +2,7 @@ package io.mainstay.cli;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Unmatched;
+
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,6 +1,7 @@
 package io.mainstay.cli;
 
 import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.Locale;
 
@@ -47,7 +48,9 @@ public final class QuantityFormatter {
 
     /// Like [#plural(long, String)], for the count in a field of a response.
     public static String plural(@Nullable Object response, String field, String noun) {
-        return plural(CliJson.member(response, field) instanceof Number count ? count.longValue() : 0, noun);
+        return plural(
+                CliJson.member(response, field) instanceof Number count ? count.longValue() : 0,
+                noun);
     }
 
     /// Like [#plural(long, String)], with thousands separators: `1,200 queues`.

@@ -1,6 +1,5 @@
 package io.mainstay.cli;
 
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Option;
@@ -11,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.function.Predicate;
 
 /// The options that select a node and the credentials. A password is never an argument, because
 /// other users of the machine can read arguments.
@@ -132,7 +132,8 @@ public final class ServerOptions {
     public void defaultTo(SavedServer saved, Predicate<String> isOnCommandLine) {
         boolean hasServer = isOnCommandLine.test("--server");
         // A full URL, so that it is not looked up as the name of another saved server.
-        server = parseAddress(hasServer && server != null ? server.strip() : saved.url()).toString();
+        server =
+                parseAddress(hasServer && server != null ? server.strip() : saved.url()).toString();
         boolean hasToken = isOnCommandLine.test("--token");
         boolean hasUser = isOnCommandLine.test("--user");
         if (hasToken || hasUser) {

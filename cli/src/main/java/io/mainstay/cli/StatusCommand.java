@@ -107,8 +107,10 @@ public final class StatusCommand extends AdminCommand {
         out.println(
                 "%s with %s; %s."
                         .formatted(
-                                QuantityFormatter.groupedPlural(number(overview, "registry.services"), "service"),
-                                QuantityFormatter.groupedPlural(number(overview, "registry.instances"), "instance"),
+                                QuantityFormatter.groupedPlural(
+                                        number(overview, "registry.services"), "service"),
+                                QuantityFormatter.groupedPlural(
+                                        number(overview, "registry.instances"), "instance"),
                                 messagingSummary(overview)));
         String open = openPorts(overview);
         if (!open.isEmpty()) {
@@ -123,12 +125,14 @@ public final class StatusCommand extends AdminCommand {
                 ? "queue stats require authentication, pass --user or --token"
                 : "%s with %s, %s"
                         .formatted(
-                                QuantityFormatter.groupedPlural(number(overview, "messaging.queues"), "queue"),
+                                QuantityFormatter.groupedPlural(
+                                        number(overview, "messaging.queues"), "queue"),
                                 QuantityFormatter.groupedPlural(
                                         number(overview, "messaging.ready")
                                                 + number(overview, "messaging.unacked"),
                                         "message"),
-                                QuantityFormatter.groupedPlural(number(overview, "messaging.connections"), "connection"));
+                                QuantityFormatter.groupedPlural(
+                                        number(overview, "messaging.connections"), "connection"));
     }
 
     /// Describes the listeners that require no authentication; empty if there are none.
@@ -193,7 +197,9 @@ public final class StatusCommand extends AdminCommand {
             to.row(name, problems);
         }
         for (Object problem : problems) {
-            to.row(name, CliJson.member(problem, "code") + ": " + CliJson.member(problem, "problem"));
+            to.row(
+                    name,
+                    CliJson.member(problem, "code") + ": " + CliJson.member(problem, "problem"));
         }
     }
 

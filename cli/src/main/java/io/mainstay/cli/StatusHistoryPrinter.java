@@ -58,7 +58,9 @@ final class StatusHistoryPrinter {
         if (events.size() > MAX_EVENTS) {
             out.println(
                     "%s omitted; -o json shows all"
-                            .formatted(QuantityFormatter.plural(events.size() - MAX_EVENTS, "earlier event")));
+                            .formatted(
+                                    QuantityFormatter.plural(
+                                            events.size() - MAX_EVENTS, "earlier event")));
         }
         if (events.isEmpty()) {
             out.println("No events.");

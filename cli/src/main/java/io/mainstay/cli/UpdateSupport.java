@@ -1,11 +1,12 @@
 package io.mainstay.cli;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Arrays;
-import java.util.Collection;
 
 /// Merges the options of an `update` command into the current fields of a resource.
 public final class UpdateSupport {
@@ -53,7 +54,8 @@ public final class UpdateSupport {
                 throw new CliException(
                         ExitCode.USAGE,
                         "cannot unset '%s': it is not in the %s (keys: %s)"
-                                .formatted(key, field, TextTable.text(List.copyOf(merged.keySet()))));
+                                .formatted(
+                                        key, field, TextTable.text(List.copyOf(merged.keySet()))));
             }
         }
         unset.forEach(merged::remove);

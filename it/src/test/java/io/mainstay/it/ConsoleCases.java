@@ -1,11 +1,9 @@
 package io.mainstay.it;
 
-
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-
 
 /// Base class for the subjects of [ConsoleTest]. Each test starts on the Overview page of the
 /// shared node, with an empty registry.

@@ -6,8 +6,6 @@ import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
 
-import java.nio.file.Path;
-
 /// Tests the console's Routes page.
 abstract class ConsoleRoutesCases extends ConsoleCases {
 

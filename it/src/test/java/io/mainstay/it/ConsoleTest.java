@@ -1,6 +1,5 @@
 package io.mainstay.it;
 
-
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.AfterAll;

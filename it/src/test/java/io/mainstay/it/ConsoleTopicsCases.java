@@ -2,7 +2,6 @@ package io.mainstay.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;

@@ -7,7 +7,6 @@ import io.mainstay.transactions.client.TransactionClient;
 
 import org.junit.jupiter.api.Test;
 
-
 /// Tests the console's Transactions page.
 abstract class ConsoleTransactionsCases extends ConsoleCases {
 

@@ -2,8 +2,6 @@ package io.mainstay.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.LinkedHashMap;
-import java.nio.file.Files;
 import io.mainstay.cli.AdminCliMain;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliJson;
@@ -22,9 +20,11 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /// Checks against a real node that `update` keeps omitted fields and creates nothing, and that
@@ -157,7 +157,8 @@ class CreateAndUpdateCommandsTest {
     }
 
     @Test
-    void routeUpdateKeepsTheOrderOfArgumentsWhereItMatters(@TempDir Path directory) throws Exception {
+    void routeUpdateKeepsTheOrderOfArgumentsWhereItMatters(@TempDir Path directory)
+            throws Exception {
         Path file =
                 Files.writeString(
                         directory.resolve("application.yml"),
@@ -182,13 +183,17 @@ class CreateAndUpdateCommandsTest {
     void policyUpdateMergesSettingsAndLeavesTheOperatorPolicy() {
         run("policy create caps ^o --operator --definition max-length=9");
         run(ExitCode.NOT_FOUND, "policy update caps --priority 1");
-        run("policy create caps ^q --apply-to queues --priority 3 --definition max-length=5 --definition message-ttl=60 --definition overflow=reject-publish");
+        run(
+                "policy create caps ^q --apply-to queues --priority 3 --definition max-length=5 --definition message-ttl=60 --definition overflow=reject-publish");
 
         run(ExitCode.USAGE, "policy update caps --unset message-tll");
         run("policy update caps --definition max-length=6 --unset message-ttl");
 
-        assertThat(fields("policy show caps", "pattern", "applyTo", "priority", "definition").values())
-                .containsExactly("^q", "queues", 3, Map.of("max-length", 6, "overflow", "reject-publish"));
+        assertThat(
+                        fields("policy show caps", "pattern", "applyTo", "priority", "definition")
+                                .values())
+                .containsExactly(
+                        "^q", "queues", 3, Map.of("max-length", 6, "overflow", "reject-publish"));
         assertThat(fields("policy show caps --operator", "pattern", "definition").values())
                 .containsExactly("^o", Map.of("max-length", 9));
     }
@@ -196,10 +201,20 @@ class CreateAndUpdateCommandsTest {
     @Test
     void instanceUpdateKeepsOmittedFieldsAndOverrides() {
         run(ExitCode.NOT_FOUND, "registry update B b --port 81");
-        run("registry create B b --host old --port 80 --secure-port 443 --zone z --weight 7 --lease 7200 --metadata a=1");
+        run(
+                "registry create B b --host old --port 80 --secure-port 443 --zone z --weight 7 --lease 7200 --metadata a=1");
         run("registry weight B b 50");
         run("registry status B b OUT_OF_SERVICE");
-        String[] kept = {"port", "securePort", "zone", "weight", "ownWeight", "status", "override", "leaseDurationMs"};
+        String[] kept = {
+            "port",
+            "securePort",
+            "zone",
+            "weight",
+            "ownWeight",
+            "status",
+            "override",
+            "leaseDurationMs"
+        };
         Map<String, Object> before = fields("registry show B b", kept);
 
         run("registry update B b --host new --metadata b=2 --yes");

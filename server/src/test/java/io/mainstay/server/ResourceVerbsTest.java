@@ -2,8 +2,6 @@ package io.mainstay.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import io.mainstay.cli.AdminCliMain;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliJson;
@@ -14,6 +12,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -119,14 +119,21 @@ class ResourceVerbsTest {
     @Test
     void heldLockIsReportedAndADifferentSizeIsNotAwaited() {
         AdminClient admin =
-                new AdminClient(URI.create(node.addresses().get("http")), null, null, Duration.ofMinutes(1));
+                new AdminClient(
+                        URI.create(node.addresses().get("http")),
+                        null,
+                        null,
+                        Duration.ofMinutes(1));
         Object session = admin.post("/coordination/sessions", Map.of("timeoutMs", 120_000));
-        admin.put("/coordination/locks/report", Map.of("session", CliJson.member(session, "session")));
+        admin.put(
+                "/coordination/locks/report",
+                Map.of("session", CliJson.member(session, "session")));
 
         assertThat(run(ExitCode.CONFLICT, "lock report --wait 0 true"))
                 .contains("lock report is held by another client")
                 .doesNotContain("allowed");
-        assertThat(run(ExitCode.CONFLICT, "semaphore report --of 3 true")).doesNotContain("not run");
+        assertThat(run(ExitCode.CONFLICT, "semaphore report --of 3 true"))
+                .doesNotContain("not run");
     }
 
     @Test

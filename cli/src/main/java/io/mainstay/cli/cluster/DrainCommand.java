@@ -1,11 +1,11 @@
 package io.mainstay.cli.cluster;
 
-import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -66,7 +66,10 @@ final class DrainCommand extends AdminCommand {
                 (remaining = countLedGroups(client, nodeId)) > 0;
                 waitedMs += POLL_INTERVAL_MS) {
             if (remaining != previous && !isJsonOutput() && !isQuiet()) {
-                out().println("The node still leads " + QuantityFormatter.plural(remaining, "raft group") + ".");
+                out().println(
+                                "The node still leads "
+                                        + QuantityFormatter.plural(remaining, "raft group")
+                                        + ".");
                 out().flush();
             }
             previous = remaining;
@@ -74,7 +77,9 @@ final class DrainCommand extends AdminCommand {
                 throw new CliException(
                         ExitCode.TIMEOUT,
                         "drain timed out: the node still leads "
-                                + QuantityFormatter.plural(countLedGroups(client, nodeId), "raft group") + "; leadership is not transferred while a node is down or has just rejoined");
+                                + QuantityFormatter.plural(
+                                        countLedGroups(client, nodeId), "raft group")
+                                + "; leadership is not transferred while a node is down or has just rejoined");
             }
             try {
                 TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);

@@ -1,11 +1,11 @@
 package io.mainstay.cli.cluster;
 
-import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -100,7 +100,10 @@ final class RemoveNodeCommand extends AdminCommand {
                 return;
             }
             if (votes != previous && !isJsonOutput() && !isQuiet()) {
-                out().println("The node is still a voter in " + QuantityFormatter.plural(votes, "raft group") + ".");
+                out().println(
+                                "The node is still a voter in "
+                                        + QuantityFormatter.plural(votes, "raft group")
+                                        + ".");
                 out().flush();
             }
             previous = votes;

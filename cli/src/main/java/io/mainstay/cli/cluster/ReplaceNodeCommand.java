@@ -1,11 +1,11 @@
 package io.mainstay.cli.cluster;
 
-import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -175,7 +175,9 @@ final class ReplaceNodeCommand extends AdminCommand {
             String state =
                     votes == 0
                             ? "The old node is no longer a voter in any raft group."
-                            : "The old node is still a voter in " + QuantityFormatter.plural(votes, "raft group") + ".";
+                            : "The old node is still a voter in "
+                                    + QuantityFormatter.plural(votes, "raft group")
+                                    + ".";
             if (printsProgress() && !state.equals(previousState)) {
                 out().println(state);
                 out().flush();

@@ -138,8 +138,14 @@ final class CliLockSession implements AutoCloseable {
                     throw failure;
                 }
                 if (remainingMs <= 0 || lost) {
-                    String state = waitSeconds <= 0 || lost ? "is held by another client" : "is still held by another client after " + waitSeconds + " s";
-                    throw new CliException(ExitCode.CONFLICT, "lock " + name + " " + state + "; the program was not run", failure);
+                    String state =
+                            waitSeconds <= 0 || lost
+                                    ? "is held by another client"
+                                    : "is still held by another client after " + waitSeconds + " s";
+                    throw new CliException(
+                            ExitCode.CONFLICT,
+                            "lock " + name + " " + state + "; the program was not run",
+                            failure);
                 }
             }
         }

@@ -1,10 +1,10 @@
 package io.mainstay.cli.coordination;
 
-import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -245,7 +245,11 @@ final class ImportZnodesCommand extends AdminCommand {
                 result,
                 "copied and verified %s up to zxid 0x%x; skipped %s%s"
                         .formatted(
-                             QuantityFormatter.plural(source.all().size(), "znode"), source.zxid(), QuantityFormatter.plural(source.ephemerals(), "ephemeral znode"),
-                                prune ? "; deleted " + QuantityFormatter.plural(pruned, "znode") : ""));
+                                QuantityFormatter.plural(source.all().size(), "znode"),
+                                source.zxid(),
+                                QuantityFormatter.plural(source.ephemerals(), "ephemeral znode"),
+                                prune
+                                        ? "; deleted " + QuantityFormatter.plural(pruned, "znode")
+                                        : ""));
     }
 }

@@ -1,11 +1,12 @@
 package io.mainstay.cli.coordination;
 
-import org.jspecify.annotations.Nullable;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
+
+import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -54,10 +55,15 @@ class SetCacheEntryCommand extends AdminCommand {
     }
 
     /// @param value null to cache the key as absent
-    static @Nullable Object store(AdminClient client, String path, @Nullable Object value, int seconds) {
+    static @Nullable Object store(
+            AdminClient client, String path, @Nullable Object value, int seconds) {
         long ttlMs = (long) seconds * MILLIS_PER_SECOND;
         Object response =
-                client.put(path, value == null ? Map.of("ttlMs", ttlMs) : Map.of("value", value, "ttlMs", ttlMs));
+                client.put(
+                        path,
+                        value == null
+                                ? Map.of("ttlMs", ttlMs)
+                                : Map.of("value", value, "ttlMs", ttlMs));
         if (!Boolean.TRUE.equals(CliJson.member(response, "kept"))) {
             throw new CliException(
                     ExitCode.FAILED,

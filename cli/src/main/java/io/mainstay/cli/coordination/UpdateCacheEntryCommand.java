@@ -4,7 +4,9 @@ import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.UpdateSupport;
+
 import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -27,10 +29,18 @@ final class UpdateCacheEntryCommand extends AdminCommand {
     @Parameters(index = "1", paramLabel = "KEY", description = "Key of the entry.")
     private String key = "";
 
-    @Parameters(index = "2", arity = "0..1", paramLabel = "TEXT", description = "The new value (default: the cached one).")
+    @Parameters(
+            index = "2",
+            arity = "0..1",
+            paramLabel = "TEXT",
+            description = "The new value (default: the cached one).")
     private @Nullable String text;
 
-    @Option(names = "--seconds", paramLabel = "N", required = true, description = "Time to live (TTL) from now, up to 24 days.")
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            required = true,
+            description = "Time to live (TTL) from now, up to 24 days.")
     private int seconds;
 
     @Override

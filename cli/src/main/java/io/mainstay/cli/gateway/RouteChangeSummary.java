@@ -1,7 +1,7 @@
 package io.mainstay.cli.gateway;
 
-import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.CliJson;
+import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;

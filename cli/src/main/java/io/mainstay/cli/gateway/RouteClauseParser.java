@@ -1,13 +1,14 @@
 package io.mainstay.cli.gateway;
 
-import java.util.Locale;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
+
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Collection;
 import java.util.regex.Pattern;
 
 /// Converts a predicate or filter from the text that the admin API returns to the form that it
@@ -48,7 +49,8 @@ final class RouteClauseParser {
         if (!FIRST_KEY.matcher(arguments).lookingAt()) {
             List<String> values = List.of(arguments.split(",", -1));
             // The short form would strip or drop these values.
-            if (values.stream().anyMatch(value -> value.isEmpty() || !value.equals(value.strip()))) {
+            if (values.stream()
+                    .anyMatch(value -> value.isEmpty() || !value.equals(value.strip()))) {
                 throw ambiguous(name, option);
             }
             requireUnredacted(name, values);
@@ -65,7 +67,8 @@ final class RouteClauseParser {
         if (named.size() == 1 && IGNORES_NAMES.matcher(name).matches()) {
             throw ambiguous(name, option);
         }
-        return Map.of("name", name, "args", ORDERED.matcher(name).matches() ? keepOrder(named) : named);
+        return Map.of(
+                "name", name, "args", ORDERED.matcher(name).matches() ? keepOrder(named) : named);
     }
 
     /// The API sorts an object's arguments by name. Numbers the names if that would reorder them.
@@ -75,7 +78,11 @@ final class RouteClauseParser {
             return named;
         }
         Map<String, String> numbered = new LinkedHashMap<>();
-        named.forEach((key, value) -> numbered.put(String.format(Locale.ROOT, "%04d.%s", numbered.size(), key), value));
+        named.forEach(
+                (key, value) ->
+                        numbered.put(
+                                String.format(Locale.ROOT, "%04d.%s", numbered.size(), key),
+                                value));
         return numbered;
     }
 

@@ -6,10 +6,13 @@ import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.UpdateSupport;
+
 import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,14 +63,23 @@ final class UpdateRouteCommand extends AdminCommand {
             description = "Adds or changes one metadata entry; may be repeated.")
     private Map<String, String> metadata = new LinkedHashMap<>();
 
-    @Option(names = "--unset", paramLabel = "KEY", description = "Removes one metadata entry; may be repeated.")
+    @Option(
+            names = "--unset",
+            paramLabel = "KEY",
+            description = "Removes one metadata entry; may be repeated.")
     private List<String> unset = new ArrayList<>();
 
     @Override
     protected int run(AdminClient client) {
         UpdateSupport.requireAny(
                 "--uri, --when, --do, --no-filters, --order, --set or --unset",
-                uri, predicates, filters, noFilters, order, metadata, unset);
+                uri,
+                predicates,
+                filters,
+                noFilters,
+                order,
+                metadata,
+                unset);
         if (noFilters && !filters.isEmpty()) {
             throw new CliException(ExitCode.USAGE, "--do and --no-filters are mutually exclusive");
         }
@@ -76,8 +88,12 @@ final class UpdateRouteCommand extends AdminCommand {
         Map<String, @Nullable Object> body = new LinkedHashMap<>();
         body.put("uri", UpdateSupport.givenOrCurrent(uri, current, "uri"));
         body.put("order", UpdateSupport.givenOrCurrent(order, current, "order"));
-        body.put("predicates", predicates.isEmpty() ? keep(current, "predicates", "--when") : predicates);
-        body.put("filters", filters.isEmpty() && !noFilters ? keep(current, "filters", "--do") : filters);
+        body.put(
+                "predicates",
+                predicates.isEmpty() ? keep(current, "predicates", "--when") : predicates);
+        body.put(
+                "filters",
+                filters.isEmpty() && !noFilters ? keep(current, "filters", "--do") : filters);
         body.put("metadata", UpdateSupport.mergeEntries(current, "metadata", metadata, unset));
         Object response = client.put(path, body);
         printResult(response, RouteChangeSummary.format(response));

@@ -18,7 +18,7 @@ import java.util.Map;
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay job set nightly-report '30 3 * * *' lb://reports/nightly --zone Europe/Berlin",
-            "  mainstay job set opening 2026-12-24T18:00:00Z http://10.0.0.5:8080/open --send '{\"shop\":7}'"
+            "  mainstay job set opening 2099-12-24T18:00:00Z http://10.0.0.5:8080/open --send '{\"shop\":7}'"
         })
 class SetJobCommand extends AdminCommand {
 

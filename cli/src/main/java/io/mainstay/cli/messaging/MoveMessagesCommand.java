@@ -1,10 +1,10 @@
 package io.mainstay.cli.messaging;
 
-import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -73,7 +73,7 @@ final class MoveMessagesCommand extends MessagingAdminCommand {
                 result,
                 "moved %s from %s to %s%s"
                         .formatted(
-QuantityFormatter.plural(moved, "message"),
+                                QuantityFormatter.plural(moved, "message"),
                                 TextTable.text(queue),
                                 TextTable.text(target),
                                 stopReason.isEmpty()

@@ -1,11 +1,11 @@
 package io.mainstay.cli.messaging;
 
-import io.mainstay.cli.TextTable;
-import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.QuantityFormatter;
+import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -131,7 +131,8 @@ final class PublishCommand extends MessagingAdminCommand {
                 response,
                 delayMs > 0 && isDelayedExchange(client)
                         ? "scheduled: exchange %s routes it in %s"
-                                .formatted(TextTable.text(exchange), QuantityFormatter.millis(delayMs))
+                                .formatted(
+                                        TextTable.text(exchange), QuantityFormatter.millis(delayMs))
                         : "published to " + QuantityFormatter.plural(response, "queues", "queue"));
         return ExitCode.OK;
     }
@@ -148,7 +149,9 @@ final class PublishCommand extends MessagingAdminCommand {
         try {
             return !exchange.isEmpty()
                     && "x-delayed-message"
-                            .equals(CliJson.member(client.get(path("exchanges", exchange)), "type"));
+                            .equals(
+                                    CliJson.member(
+                                            client.get(path("exchanges", exchange)), "type"));
         } catch (CliException lookupFailed) {
             // The message is stored. A failure would make a script publish it again.
             return false;

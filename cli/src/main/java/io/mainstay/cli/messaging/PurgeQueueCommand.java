@@ -1,9 +1,8 @@
 package io.mainstay.cli.messaging;
 
-import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.AdminClient;
-import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.QuantityFormatter;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -29,7 +28,10 @@ final class PurgeQueueCommand extends MessagingAdminCommand {
         Object response = client.post(path("queues", queue, "purge"), null);
         printResult(
                 response,
-                "purged " + QuantityFormatter.plural(response, "messages", "message") + " from " + queue);
+                "purged "
+                        + QuantityFormatter.plural(response, "messages", "message")
+                        + " from "
+                        + queue);
         return ExitCode.OK;
     }
 }

@@ -1,11 +1,12 @@
 package io.mainstay.cli.messaging;
 
-import org.jspecify.annotations.Nullable;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.ListItemFinder;
 import io.mainstay.cli.TextTable;
+
+import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

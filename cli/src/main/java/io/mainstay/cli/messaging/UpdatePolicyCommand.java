@@ -3,10 +3,13 @@ package io.mainstay.cli.messaging;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.UpdateSupport;
+
 import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,7 +21,9 @@ import java.util.Map;
         description =
                 "Changes a policy. Omitted settings and options are kept. Exit code 5 if it does not exist.",
         footerHeading = "%nExamples:%n",
-        footer = {"  mainstay policy update limits --definition max-length=5000 --unset message-ttl"})
+        footer = {
+            "  mainstay policy update limits --definition max-length=5000 --unset message-ttl"
+        })
 final class UpdatePolicyCommand extends MessagingAdminCommand {
 
     @Parameters(index = "0", paramLabel = "POLICY", description = "Name of the policy.")
@@ -36,7 +41,10 @@ final class UpdatePolicyCommand extends MessagingAdminCommand {
             description = "Adds or changes one setting; may be repeated.")
     private Map<String, String> definition = new LinkedHashMap<>();
 
-    @Option(names = "--unset", paramLabel = "KEY", description = "Removes one setting; may be repeated.")
+    @Option(
+            names = "--unset",
+            paramLabel = "KEY",
+            description = "Removes one setting; may be repeated.")
     private List<String> unset = new ArrayList<>();
 
     @Option(
@@ -58,11 +66,17 @@ final class UpdatePolicyCommand extends MessagingAdminCommand {
     protected int run(AdminClient client) {
         UpdateSupport.requireAny(
                 "--pattern, --definition, --unset, --apply-to or --priority",
-                pattern, definition, unset, applyTo, priority);
+                pattern,
+                definition,
+                unset,
+                applyTo,
+                priority);
         Object current = ShowPolicyCommand.find(client.get(path("policies")), name, operator);
         Map<String, @Nullable Object> body = new LinkedHashMap<>();
         body.put("pattern", UpdateSupport.givenOrCurrent(pattern, current, "pattern"));
-        body.put("definition", UpdateSupport.mergeEntries(current, "definition", parseValues(definition), unset));
+        body.put(
+                "definition",
+                UpdateSupport.mergeEntries(current, "definition", parseValues(definition), unset));
         body.put("applyTo", UpdateSupport.givenOrCurrent(applyTo, current, "applyTo"));
         body.put("priority", UpdateSupport.givenOrCurrent(priority, current, "priority"));
         body.put("operator", operator);

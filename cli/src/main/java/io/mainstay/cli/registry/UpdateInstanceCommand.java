@@ -5,10 +5,13 @@ import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.UpdateSupport;
+
 import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,13 +24,18 @@ import java.util.Objects;
         description =
                 "Changes an instance that 'create' or 'register' added, and restarts its lease. Omitted options and overrides are kept; labels, attributes and virtual addresses are reset. Exit code 5 if it does not exist, 6 if it registers itself.",
         footerHeading = "%nExamples:%n",
-        footer = {"  mainstay registry update BILLING old-mainframe --port 8443 --metadata version=8"})
+        footer = {
+            "  mainstay registry update BILLING old-mainframe --port 8443 --metadata version=8"
+        })
 final class UpdateInstanceCommand extends RegistryAdminCommand {
 
     /// The admin API sets the heartbeat interval to the lease duration, up to this limit.
     private static final long MAX_INTERVAL_MS = 3_600_000;
 
-    @Parameters(index = "0", paramLabel = "SERVICE", description = "Name of the service, case-insensitive.")
+    @Parameters(
+            index = "0",
+            paramLabel = "SERVICE",
+            description = "Name of the service, case-insensitive.")
     private String service = "";
 
     @Parameters(index = "1", paramLabel = "ID", description = "Id of the instance.")
@@ -36,7 +44,8 @@ final class UpdateInstanceCommand extends RegistryAdminCommand {
     @Option(
             names = "--host",
             paramLabel = "NAME",
-            description = "Host name or address. Also changes an IP address that equals the old host.")
+            description =
+                    "Host name or address. Also changes an IP address that equals the old host.")
     private @Nullable String host;
 
     @Option(names = "--ip", paramLabel = "ADDRESS", description = "IP address.")
@@ -51,13 +60,22 @@ final class UpdateInstanceCommand extends RegistryAdminCommand {
     @Option(names = "--zone", paramLabel = "NAME", description = "Zone.")
     private @Nullable String zone;
 
-    @Option(names = "--weight", paramLabel = "N", description = "Registered load balancing weight, 0 to 10000.")
+    @Option(
+            names = "--weight",
+            paramLabel = "N",
+            description = "Registered load balancing weight, 0 to 10000.")
     private @Nullable Integer weight;
 
-    @Option(names = "--metadata", paramLabel = "KEY=VALUE", description = "Adds or changes one entry; may be repeated.")
+    @Option(
+            names = "--metadata",
+            paramLabel = "KEY=VALUE",
+            description = "Adds or changes one entry; may be repeated.")
     private Map<String, String> metadata = new LinkedHashMap<>();
 
-    @Option(names = "--unset", paramLabel = "KEY", description = "Removes one metadata entry; may be repeated.")
+    @Option(
+            names = "--unset",
+            paramLabel = "KEY",
+            description = "Removes one metadata entry; may be repeated.")
     private List<String> unset = new ArrayList<>();
 
     @Option(names = "--lease", paramLabel = "SECONDS", description = "Lease duration, 1 to 86400.")
@@ -75,7 +93,15 @@ final class UpdateInstanceCommand extends RegistryAdminCommand {
     protected int run(AdminClient client) {
         UpdateSupport.requireAny(
                 "--host, --ip, --port, --secure-port, --zone, --weight, --metadata, --unset or --lease",
-                host, ip, port, securePort, zone, weight, metadata, unset, leaseSeconds);
+                host,
+                ip,
+                port,
+                securePort,
+                zone,
+                weight,
+                metadata,
+                unset,
+                leaseSeconds);
         String path = instancePath(service, id);
         Object current = client.get(path);
         if (registersItself(current)) {
@@ -105,11 +131,15 @@ final class UpdateInstanceCommand extends RegistryAdminCommand {
     }
 
     private Map<String, @Nullable Object> merge(@Nullable Object current) {
-        boolean ipIsHost = Objects.equals(CliJson.member(current, "ip"), CliJson.member(current, "host"));
-        Integer leaseMs = leaseSeconds == null ? null : RegisterInstanceCommand.leaseMs(leaseSeconds);
+        boolean ipIsHost =
+                Objects.equals(CliJson.member(current, "ip"), CliJson.member(current, "host"));
+        Integer leaseMs =
+                leaseSeconds == null ? null : RegisterInstanceCommand.leaseMs(leaseSeconds);
         Map<String, @Nullable Object> body = new LinkedHashMap<>();
         body.put("host", UpdateSupport.givenOrCurrent(host, current, "host"));
-        body.put("ip", UpdateSupport.givenOrCurrent(ip == null && ipIsHost ? host : ip, current, "ip"));
+        body.put(
+                "ip",
+                UpdateSupport.givenOrCurrent(ip == null && ipIsHost ? host : ip, current, "ip"));
         body.put("port", UpdateSupport.givenOrCurrent(port, current, "port"));
         body.put("securePort", UpdateSupport.givenOrCurrent(securePort, current, "securePort"));
         body.put("zone", UpdateSupport.givenOrCurrent(zone, current, "zone"));
@@ -117,7 +147,9 @@ final class UpdateInstanceCommand extends RegistryAdminCommand {
         body.put("weight", UpdateSupport.givenOrCurrent(weight, current, "ownWeight"));
         body.put("status", CliJson.member(current, "declared"));
         body.put("metadata", UpdateSupport.mergeEntries(current, "metadata", metadata, unset));
-        body.put("leaseDurationMs", UpdateSupport.givenOrCurrent(leaseMs, current, "leaseDurationMs"));
+        body.put(
+                "leaseDurationMs",
+                UpdateSupport.givenOrCurrent(leaseMs, current, "leaseDurationMs"));
         return body;
     }
 }

@@ -6,6 +6,7 @@ import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.SavedServer;
 import io.mainstay.cli.SavedServerStore;
 import io.mainstay.cli.UpdateSupport;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

@@ -1,11 +1,11 @@
 package io.mainstay.cli.transactions;
 
-import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.QuantityFormatter;
 
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +61,9 @@ final class RetryTransactionCommand extends AdminCommand {
                 // The transaction has made progress in the meantime.
             }
         }
-        printResult(Map.of("retried", count), QuantityFormatter.plural(count, "transaction") + " retried");
+        printResult(
+                Map.of("retried", count),
+                QuantityFormatter.plural(count, "transaction") + " retried");
         return ExitCode.OK;
     }
 

@@ -15,7 +15,13 @@ import java.util.Map;
 class RouteClauseParserTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {"PreserveHostHeader", "Path=/a,/b", "AddRequestHeader=X-A,b: c", "RewriteResponseHeader=X-A,.*,***"})
+    @ValueSource(
+            strings = {
+                "PreserveHostHeader",
+                "Path=/a,/b",
+                "AddRequestHeader=X-A,b: c",
+                "RewriteResponseHeader=X-A,.*,***"
+            })
     void shortFormIsKept(String text) {
         assertThat(RouteClauseParser.parse(text, "--do")).isEqualTo(text);
     }
@@ -23,17 +29,32 @@ class RouteClauseParserTest {
     @Test
     void namedArgumentsBecomeAnObject() {
         assertThat(RouteClauseParser.parse("RewritePath=regexp: /a{1,2}, b, replacement: ", "--do"))
-                .isEqualTo(Map.of("name", "RewritePath", "args", Map.of("regexp", "/a{1,2}, b", "replacement", "")));
+                .isEqualTo(
+                        Map.of(
+                                "name",
+                                "RewritePath",
+                                "args",
+                                Map.of("regexp", "/a{1,2}, b", "replacement", "")));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"AddRequestHeader=X-Key,***", "SetRequestHeader=name: X-Key, value: ***", "AddRequestHeadersIfNotPresent=***"})
+    @ValueSource(
+            strings = {
+                "AddRequestHeader=X-Key,***",
+                "SetRequestHeader=name: X-Key, value: ***",
+                "AddRequestHeadersIfNotPresent=***"
+            })
     void redactedValueIsNeverWrittenBack(String text) {
         assertRejected(text, ExitCode.AUTH);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"AddRequestHeadersIfNotPresent=X-A: http://b", "SetRequestHeader=name: a, value: b, name: c", "SetRequestHeader=Accept,a, b"})
+    @ValueSource(
+            strings = {
+                "AddRequestHeadersIfNotPresent=X-A: http://b",
+                "SetRequestHeader=name: a, value: b, name: c",
+                "SetRequestHeader=Accept,a, b"
+            })
     void ambiguousTextIsRejected(String text) {
         assertRejected(text, ExitCode.USAGE);
     }

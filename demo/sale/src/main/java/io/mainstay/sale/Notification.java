@@ -28,8 +28,8 @@ class Notification {
     }
 
     @PostMapping("/branch/notify")
-    ResponseEntity<Map<String, String>> notifyCustomer(HttpServletRequest call, @RequestBody Purchase paid)
-            throws SQLException {
+    ResponseEntity<Map<String, String>> notifyCustomer(
+            HttpServletRequest call, @RequestBody Purchase paid) throws SQLException {
         return barriers.answer(
                 call,
                 connection ->
