@@ -184,7 +184,7 @@
     <!-- Flags for test JVMs. A module can override them. -->
     <!-- Most tests end before C2 pays off. Long runs, and modules with many simulations, turn it on. -->
     <test.jvm.tiers>-XX:TieredStopAtLevel=1</test.jvm.tiers>
-    <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=128m --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</test.jvm.args>
+    <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=128m -XX:ReservedCodeCacheSize=240m --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</test.jvm.args>
   </properties>
 
   <dependencyManagement>
@@ -464,12 +464,15 @@
           </plugin>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
+            <!-- Loads Error Prone once; see scripts/SharedPluginLoader.java. Only javac's legacy API honours -XDprocloader. -->
+            <configuration><forceLegacyJavacApi>true</forceLegacyJavacApi></configuration>
             <executions>
               <!-- NullAway checks main sources only: tests pass null on purpose. -->
               <execution>
                 <id>default-compile</id>
                 <configuration>
                   <compilerArgs combine.children="append">
+                    <arg>-XDprocloader=SharedPluginLoader</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
@@ -486,6 +489,7 @@
                 <id>default-testCompile</id>
                 <configuration>
                   <compilerArgs combine.children="append">
+                    <arg>-XDprocloader=SharedPluginLoader</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>-XDaddTypeAnnotationsToSymbol=true</arg>

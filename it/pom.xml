@@ -134,6 +134,8 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <!-- The browser tests are slow, and must not run last. -->
+          <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
             <mainstay.root>${project.basedir}/..</mainstay.root>
             <mainstay.start-cache>${project.build.directory}/nodes.aot</mainstay.start-cache>
