@@ -11,8 +11,8 @@ import com.rabbitmq.client.MessageProperties;
 import io.mainstay.server.Main;
 import io.mainstay.server.node.ServerNode;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.TestNode;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -45,11 +45,11 @@ class BackupTest {
     @TempDir static Path directory;
 
     @SuppressWarnings("NullAway.Init")
-    private static NodeProcess node;
+    private static TestNode node;
 
     @BeforeAll
     static void setUp() throws Exception {
-        node = NodeProcess.start(directory.resolve("node"), "journal.segment-bytes=16MiB");
+        node = EmbeddedNode.start(directory.resolve("node"), "journal.segment-bytes=16MiB");
         try (Connection connection = connect(node);
                 Channel channel = connection.createChannel()) {
             channel.queueDeclare("backlog", true, false, false, null);
@@ -69,7 +69,7 @@ class BackupTest {
         }
     }
 
-    private static Connection connect(NodeProcess to) throws Exception {
+    private static Connection connect(TestNode to) throws Exception {
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHandshakeTimeout((int) TIMEOUT.toMillis());
         factory.setHost("127.0.0.1");
@@ -130,7 +130,7 @@ class BackupTest {
             CommandResult restored = restore(file, home.resolve("data"));
             assertThat(restored.exitCode()).as(restored.output()).isZero();
             assertThat(restored.output()).contains("4 queues with ");
-            try (NodeProcess second = NodeProcess.start(home)) {
+            try (TestNode second = EmbeddedNode.start(home)) {
                 assertThat(clusterOf(home)).isNotEqualTo(clusterOf(directory.resolve("node")));
                 try (Connection reading = connect(second);
                         Channel reader = reading.createChannel()) {

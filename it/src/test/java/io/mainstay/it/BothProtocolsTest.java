@@ -10,8 +10,8 @@ import io.mainstay.client.Selector;
 import io.mainstay.client.Subscription;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.FaultProxy;
-import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.TestNode;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -36,7 +36,7 @@ class BothProtocolsTest {
     @TempDir static Path directory;
 
     @SuppressWarnings("NullAway.Init")
-    private static NodeProcess node;
+    private static TestNode node;
 
     @SuppressWarnings("NullAway.Init")
     private EurekaTestClient eureka;
@@ -49,7 +49,7 @@ class BothProtocolsTest {
 
     @BeforeAll
     static void start() {
-        node = NodeProcess.start(directory);
+        node = EmbeddedNode.start(directory);
     }
 
     @AfterAll

@@ -3,8 +3,8 @@ package io.mainstay.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.TestNode;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,11 +28,11 @@ class CommandsTest {
     @TempDir static Path directory;
 
     @SuppressWarnings("NullAway.Init")
-    private static NodeProcess node;
+    private static TestNode node;
 
     @BeforeAll
     static void setUp() {
-        node = NodeProcess.start(directory.resolve("node"));
+        node = EmbeddedNode.start(directory.resolve("node"));
     }
 
     @AfterAll

@@ -9,6 +9,7 @@ import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -40,6 +41,7 @@ class DeadInstancesTest {
 
     /// Without port probes, self-preservation would keep the instances for five minutes.
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void instancesWithClosedPortsAreEvictedAndAStockClientSeesIt() throws Exception {
         try (NodeProcess node = NodeProcess.start(directory.resolve("node"));
                 Socket refusing = closedPortSocket();

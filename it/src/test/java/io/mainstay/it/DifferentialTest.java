@@ -16,6 +16,7 @@ import java.util.List;
 
 /// Sends the same script of calls to a real Spring Eureka server and to a node, and compares the
 /// responses.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class DifferentialTest {
     private static final int CALLS = 400;
 
@@ -27,7 +28,6 @@ class DifferentialTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void peersAndOperatorsGetTheSameResponsesAsFromSpringEureka() throws Exception {
         assertThat(String.join("\n", differences(true))).isEmpty();
     }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.it.transactions.FakeBranchService;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.TestNode;
 import io.mainstay.transactions.client.Barrier;
 import io.mainstay.transactions.client.Tcc;
 import io.mainstay.transactions.client.TransactionClient;
@@ -34,7 +34,7 @@ class GlobalTransactionsTest {
 
     @TempDir static Path directory;
 
-    private static NodeProcess node;
+    private static TestNode node;
     private static FakeBranchService shop;
     private static TransactionClient client;
 
@@ -42,7 +42,7 @@ class GlobalTransactionsTest {
     static void start() throws Exception {
         shop = new FakeBranchService();
         node =
-                NodeProcess.start(
+                EmbeddedNode.start(
                         directory.resolve("node"),
                         "transactions.retry-ms=300",
                         "transactions.retry-max-ms=600000");

@@ -3,8 +3,8 @@ package io.mainstay.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.TestNode;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +25,7 @@ class JsClientTest {
     void clientRegistersSendsHeartbeatsFetchesAndDeregisters() throws Exception {
         NodeJsProgram js = NodeJsProgram.install(ExamplePaths.jsClient(), directory);
         Path log = directory.resolve("client.log");
-        try (NodeProcess node = NodeProcess.start(directory.resolve("node"));
+        try (TestNode node = EmbeddedNode.start(directory.resolve("node"));
                 RecordingProxy proxy = new RecordingProxy()) {
             proxy.target(node.eurekaUrl());
             EurekaTestClient calls = new EurekaTestClient(node.eurekaUrl());

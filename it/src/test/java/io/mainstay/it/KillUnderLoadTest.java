@@ -21,7 +21,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 /// Kills the node with SIGKILL while clients register. Every registration acknowledged with 204
 /// must survive.
 class KillUnderLoadTest {
-    private static final int ROUNDS = Boolean.getBoolean("mainstay.long") ? 50 : 2;
+    private static final int ROUNDS = Boolean.getBoolean("mainstay.long") ? 50 : 1;
     private static final int CLIENTS = 4;
     private static final int MAX_ACKNOWLEDGED_PER_ROUND = 100;
 
@@ -38,7 +38,7 @@ class KillUnderLoadTest {
         try (NodeProcess node = NodeProcess.start(directory)) {
             EurekaTestClient calls = new EurekaTestClient(node.eurekaUrl());
             for (int round = 0; round < ROUNDS; round++) {
-                int enough = acknowledged.size() + 1 + random.nextInt(MAX_ACKNOWLEDGED_PER_ROUND);
+                int enough = acknowledged.size() + 2 + random.nextInt(MAX_ACKNOWLEDGED_PER_ROUND);
                 List<Thread> clients = register(calls, round, acknowledged);
                 Conditions.await(
                         "acknowledged registrations in round " + round + " of seed " + seed,

@@ -3,7 +3,7 @@ package io.mainstay.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestNode;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +25,7 @@ class LeaseEndsOnTimeTest {
 
     @Test
     void onlyInstancesWithoutHeartbeatsExpire() throws Exception {
-        try (NodeProcess node = NodeProcess.start(directory)) {
+        try (TestNode node = EmbeddedNode.start(directory)) {
             EurekaTestClient calls = new EurekaTestClient(node.eurekaUrl());
             List<RenewingInstance> steady = new ArrayList<>();
             for (int i = 0; i < 10; i++) {

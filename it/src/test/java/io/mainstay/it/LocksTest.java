@@ -9,8 +9,8 @@ import io.mainstay.client.lock.IdGenerator;
 import io.mainstay.client.lock.LockClient;
 import io.mainstay.client.lock.SharedCache;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.TestNode;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -42,11 +42,11 @@ class LocksTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir static Path directory;
-    private static NodeProcess node;
+    private static TestNode node;
 
     @BeforeAll
     static void setUp() {
-        node = NodeProcess.start(directory.resolve("node"));
+        node = EmbeddedNode.start(directory.resolve("node"));
     }
 
     @AfterAll

@@ -9,6 +9,7 @@ import io.mainstay.server.node.ServerNode;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.TestNode;
 import io.mainstay.transactions.client.TransactionClient;
 
 import org.junit.jupiter.api.Test;
@@ -75,7 +76,7 @@ class PausedBackupCopyTest {
                 assertThat(TestHttp.get(paused.httpUrl() + "/api/v1/overview").body())
                         .contains("outgoing-calls-paused");
             }
-            try (NodeProcess resumed = NodeProcess.start(copy)) {
+            try (TestNode resumed = EmbeddedNode.start(copy)) {
                 Conditions.await(
                         "all calls",
                         TIMEOUT,
@@ -90,8 +91,8 @@ class PausedBackupCopyTest {
 
     private String backUpOpenSagaAndJob(String url) throws Exception {
         String file = directory.resolve("node.backup").toString();
-        try (NodeProcess original =
-                NodeProcess.start(
+        try (TestNode original =
+                EmbeddedNode.start(
                         directory.resolve("original"),
                         QUICK_RETRIES,
                         "transactions.retry-max-ms=200")) {
@@ -107,7 +108,7 @@ class PausedBackupCopyTest {
     }
 
     /// Retries, because the node rejects a due time that passed while the request was in flight.
-    private static Instant putJobDueSoon(NodeProcess node, String target) {
+    private static Instant putJobDueSoon(TestNode node, String target) {
         return Conditions.awaitValue(
                 "a job",
                 TIMEOUT,
@@ -117,7 +118,7 @@ class PausedBackupCopyTest {
                 });
     }
 
-    private static boolean putJob(NodeProcess node, String name, String schedule, String target)
+    private static boolean putJob(TestNode node, String name, String schedule, String target)
             throws Exception {
         String job = "{\"schedule\":\"%s\",\"target\":\"%s\"}".formatted(schedule, target);
         return TestHttp.call("PUT", node.httpUrl() + "/api/v1/jobs/" + name, job).status() == 200;

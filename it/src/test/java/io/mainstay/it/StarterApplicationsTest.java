@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /// Runs applications of both Spring Boot release lines with our starter, beside a stock Eureka
 /// application.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class StarterApplicationsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -96,7 +97,6 @@ class StarterApplicationsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void bothBootVersionsCallEachOtherThroughADrainAKillAndARestartOfTheNode() throws Exception {
         try (NodeProcess node = NodeProcess.start(directory.resolve("node"));
                 DemoServiceProcess inventory = boot4("inventory", node);

@@ -9,8 +9,8 @@ import io.mainstay.client.Credentials;
 import io.mainstay.client.Instance;
 import io.mainstay.client.MainstayClient;
 import io.mainstay.client.Tls;
-import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestCertificate;
+import io.mainstay.testkit.TestNode;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,8 +31,8 @@ class StreamingClientAccessTest {
     void onlyKnownUsersConnectAndRemovedUsersAreDisconnected() throws Exception {
         TestCertificate certificate = TestCertificate.create(directory.resolve("tls"), "EC");
         CliRunner program = new CliRunner(directory);
-        try (NodeProcess node =
-                NodeProcess.start(
+        try (TestNode node =
+                EmbeddedNode.start(
                         directory.resolve("node"),
                         "tls.certificate=" + certificate.certificate(),
                         "tls.key=" + certificate.key())) {

@@ -9,6 +9,7 @@ import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,7 @@ import java.util.regex.Pattern;
 
 /// Grows one node into a cluster of three with the join commands that it prints. Any one node may
 /// then fail.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class ThreeNodesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final int LEASE_SECONDS = 3_600;

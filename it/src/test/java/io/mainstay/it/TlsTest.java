@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.DemoServiceProcess;
 import io.mainstay.testkit.JavaProcess;
-import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestCertificate;
+import io.mainstay.testkit.TestNode;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,8 +25,8 @@ class TlsTest {
 
     @TempDir Path directory;
 
-    private NodeProcess start(TestCertificate certificate) {
-        return NodeProcess.start(
+    private TestNode start(TestCertificate certificate) {
+        return EmbeddedNode.start(
                 directory.resolve("node"),
                 "tls.certificate=" + certificate.certificate(),
                 "tls.key=" + certificate.key());
@@ -36,7 +37,7 @@ class TlsTest {
     void commandsTrustTheCaTheyAreGivenAndNoOther(String algorithm) throws Exception {
         TestCertificate certificate = TestCertificate.create(directory.resolve("tls"), algorithm);
         CliRunner program = new CliRunner(directory);
-        try (NodeProcess node = start(certificate)) {
+        try (TestNode node = start(certificate)) {
             assertThat(node.httpUrl()).startsWith("https://");
             String ca = certificate.certificate().toString();
             CliRunner.Result trusted =
@@ -65,9 +66,10 @@ class TlsTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void aStockApplicationRegistersOverTls() throws Exception {
         TestCertificate certificate = TestCertificate.create(directory.resolve("tls"), "RSA");
-        try (NodeProcess node = start(certificate);
+        try (TestNode node = start(certificate);
                 DemoServiceProcess inventory =
                         DemoServiceProcess.launch(
                                 JavaProcess.sameJava(),

@@ -23,7 +23,7 @@ import java.util.Set;
 /// Tests a real node with users: CLI commands, stock clients, restarts and kills.
 class UsersTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final int ROUNDS = Boolean.getBoolean("mainstay.long") ? 50 : 2;
+    private static final int ROUNDS = Boolean.getBoolean("mainstay.long") ? 50 : 1;
 
     @TempDir Path directory;
 

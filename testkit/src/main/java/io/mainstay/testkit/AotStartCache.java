@@ -49,7 +49,15 @@ public final class AotStartCache {
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot prepare the start cache " + cache, e);
         }
-        return List.of("-XX:AOTCache=" + cache, "-Xlog:aot*=off", "-Xlog:cds*=off");
+        // Most methods of the training run are used once, so compiling them ahead is a waste. The
+        // classes outside the cache are verified by the tests that load them in their own JVM.
+        return List.of(
+                "-XX:AOTCache=" + cache,
+                "-Xlog:aot*=off",
+                "-Xlog:cds*=off",
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-AOTReplayTraining",
+                "-XX:-BytecodeVerificationRemote");
     }
 
     /// Returns the modification time of the newest jar; null if the class path contains

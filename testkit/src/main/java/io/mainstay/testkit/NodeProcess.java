@@ -2,7 +2,6 @@ package io.mainstay.testkit;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,7 +15,7 @@ import java.util.regex.Pattern;
 /// A real node in its own JVM, with a data directory that survives restarts.
 ///
 /// Every start uses the same ports, as a production node does, so that clients can reconnect.
-public final class NodeProcess implements AutoCloseable {
+public final class NodeProcess extends TestNode {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
     private static final Pattern UNKNOWN_SETTING =
             Pattern.compile("there is no setting ([\\w.-]+\\w)");
@@ -39,24 +38,10 @@ public final class NodeProcess implements AutoCloseable {
     private String classpath;
     private final Path home;
     private final List<String> settings;
-    private final String scheme;
-    private final String address;
 
     /// Settings that an earlier release rejects because it lacks their module.
     private final Set<String> unknownSettings = new HashSet<>();
 
-    private int httpPort = ReservedPorts.reserve();
-    private int eurekaPort = ReservedPorts.reserve();
-    private int grpcPort = ReservedPorts.reserve();
-    private int amqpPort = ReservedPorts.reserve();
-    private int amqpsPort = ReservedPorts.reserve();
-    private int managementPort = ReservedPorts.reserve();
-    private int zooKeeperPort = ReservedPorts.reserve();
-    private int dtmPort = ReservedPorts.reserve();
-    private int dtmGrpcPort = ReservedPorts.reserve();
-    private int kafkaPort = ReservedPorts.reserve();
-    private int kafkaTlsPort = ReservedPorts.reserve();
-    private int seataPort = ReservedPorts.reserve();
     private JavaProcess process;
 
     private NodeProcess(
@@ -65,6 +50,7 @@ public final class NodeProcess implements AutoCloseable {
             String classpath,
             Path home,
             List<String> settings) {
+        super(settings);
         this.java = java;
         List<String> all = new ArrayList<>(FLAGS);
         all.addAll(extraFlags);
@@ -72,16 +58,6 @@ public final class NodeProcess implements AutoCloseable {
         this.classpath = classpath;
         this.home = home;
         this.settings = List.copyOf(settings);
-        this.scheme =
-                settings.stream().anyMatch(s -> s.startsWith("tls.certificate="))
-                        ? "https"
-                        : "http";
-        this.address =
-                settings.stream()
-                        .filter(s -> s.startsWith("bind="))
-                        .map(s -> s.substring("bind=".length()))
-                        .findFirst()
-                        .orElse("127.0.0.1");
         this.process = launch();
     }
 
@@ -113,76 +89,6 @@ public final class NodeProcess implements AutoCloseable {
     public static NodeProcess start(
             Path java, List<String> extraFlags, String classpath, Path home, String... settings) {
         return new NodeProcess(java, extraFlags, classpath, home, List.of(settings));
-    }
-
-    /// Returns the value for `eureka.client.serviceUrl.defaultZone`, with a trailing slash.
-    public String eurekaUrl() {
-        return scheme + "://" + address + ":" + eurekaPort + "/eureka/";
-    }
-
-    /// Like [#eurekaUrl()], with credentials in the form that Eureka clients accept.
-    public String eurekaUrl(String user, String password) {
-        return "%s://%s:%s@%s:%d/eureka/".formatted(scheme, user, password, address, eurekaPort);
-    }
-
-    /// Returns the base URL of the admin API and the console, without a trailing slash.
-    public String httpUrl() {
-        return scheme + "://" + address + ":" + httpPort;
-    }
-
-    /// Returns the address for clients: `127.0.0.1` unless `bind` is set.
-    public String address() {
-        return address;
-    }
-
-    /// Port of the streaming protocol on loopback.
-    public int grpcPort() {
-        return grpcPort;
-    }
-
-    /// Port of AMQP on loopback; 0 if the node does not listen there.
-    public int amqpPort() {
-        return amqpPort;
-    }
-
-    /// Port of AMQP over TLS on loopback; 0 if the node does not listen there.
-    public int amqpsPort() {
-        return amqpsPort;
-    }
-
-    /// Port of RabbitMQ's management API on loopback; 0 if the node does not listen there.
-    public int managementPort() {
-        return managementPort;
-    }
-
-    /// Port of ZooKeeper's protocol on loopback; 0 if the node does not listen there.
-    public int zooKeeperPort() {
-        return zooKeeperPort;
-    }
-
-    /// Port of dtm's API on loopback; 0 if the node does not listen there.
-    public int dtmPort() {
-        return dtmPort;
-    }
-
-    /// Port of dtm's gRPC service on loopback; 0 if the node does not listen there.
-    public int dtmGrpcPort() {
-        return dtmGrpcPort;
-    }
-
-    /// Port of Kafka's protocol on loopback; 0 if the node does not listen there.
-    public int kafkaPort() {
-        return kafkaPort;
-    }
-
-    /// Port of Kafka's protocol over TLS on loopback; 0 if the node does not listen there.
-    public int kafkaTlsPort() {
-        return kafkaTlsPort;
-    }
-
-    /// Port of Seata's protocol on loopback; 0 if the node does not listen there.
-    public int seataPort() {
-        return seataPort;
     }
 
     public JavaProcess process() {
@@ -247,20 +153,7 @@ public final class NodeProcess implements AutoCloseable {
         }
         List<String> arguments = new ArrayList<>();
         arguments.addAll(List.of("start", "--data", home.resolve("data").toString()));
-        arguments.addAll(List.of("-X", "http.port=" + httpPort));
-        arguments.addAll(List.of("-X", "eureka.port=" + eurekaPort));
-        arguments.addAll(List.of("-X", "grpc.port=" + grpcPort));
-        arguments.addAll(List.of("-X", "amqp.port=" + amqpPort));
-        arguments.addAll(List.of("-X", "amqps.port=" + amqpsPort));
-        arguments.addAll(List.of("-X", "rabbitmq.port=" + managementPort));
-        arguments.addAll(List.of("-X", "rabbitmq-metrics.port=0"));
-        arguments.addAll(List.of("-X", "zookeeper.port=" + zooKeeperPort));
-        arguments.addAll(List.of("-X", "zookeeper-tls.port=0"));
-        arguments.addAll(List.of("-X", "dtm.port=" + dtmPort));
-        arguments.addAll(List.of("-X", "dtm-grpc.port=" + dtmGrpcPort));
-        arguments.addAll(List.of("-X", "kafka.port=" + kafkaPort));
-        arguments.addAll(List.of("-X", "kafka-tls.port=" + kafkaTlsPort));
-        arguments.addAll(List.of("-X", "seata.port=" + seataPort));
+        portSettings().forEach(setting -> arguments.addAll(List.of("-X", setting)));
         for (String setting : settings) {
             arguments.addAll(setting.startsWith("--") ? List.of(setting) : List.of("-X", setting));
         }
@@ -279,18 +172,7 @@ public final class NodeProcess implements AutoCloseable {
                             "the node's ready file",
                             START_TIMEOUT,
                             () -> readyFile(ready, started));
-            httpPort = port(json, "http");
-            eurekaPort = port(json, "eureka");
-            grpcPort = port(json, "grpc");
-            amqpPort = portOrNone(json, "amqp");
-            amqpsPort = portOrNone(json, "amqps");
-            managementPort = portOrNone(json, "rabbitmq");
-            zooKeeperPort = portOrNone(json, "zookeeper");
-            dtmPort = portOrNone(json, "dtm");
-            dtmGrpcPort = portOrNone(json, "dtm-grpc");
-            kafkaPort = portOrNone(json, "kafka");
-            kafkaTlsPort = portOrNone(json, "kafka-tls");
-            seataPort = portOrNone(json, "seata");
+            onReady(listener -> urlOf(json, listener));
             return started;
         } catch (AssertionError | IllegalStateException e) {
             String log = started.logWithThreadDump().substring(before);
@@ -331,20 +213,9 @@ public final class NodeProcess implements AutoCloseable {
         }
     }
 
-    private static int port(String json, String head) {
-        int port = portOrNone(json, head);
-        if (port == 0) {
-            throw new IllegalStateException("no address of '" + head + "' in " + json);
-        }
-        return port;
-    }
-
-    private static int portOrNone(String json, String head) {
-        Matcher matcher = Pattern.compile("\"" + head + "\"\\s*:\\s*\"([^\"]+)\"").matcher(json);
-        if (!matcher.find()) {
-            return 0;
-        }
-        String address = matcher.group(1);
-        return URI.create(address.contains("://") ? address : "http://" + address).getPort();
+    private static String urlOf(String json, String listener) {
+        Matcher matcher =
+                Pattern.compile("\"" + listener + "\"\\s*:\\s*\"([^\"]+)\"").matcher(json);
+        return matcher.find() ? matcher.group(1) : "";
     }
 }

@@ -2,6 +2,7 @@ package io.mainstay.testkit;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -20,6 +21,15 @@ public record TestCertificate(Path certificate, Path key, Path keyStore, Path tr
 
     /// The password of the key store and the trust store.
     public static final String PASSWORD = "changeit";
+
+    /// Starts `keytool` quickly. The password is public, so stretching it is pointless.
+    private static final List<String> QUICK_FLAGS =
+            List.of(
+                    "-J-XX:TieredStopAtLevel=1",
+                    "-J-XX:+UseSerialGC",
+                    "-J-Dkeystore.pkcs12.keyPbeIterationCount=1",
+                    "-J-Dkeystore.pkcs12.certPbeIterationCount=1",
+                    "-J-Dkeystore.pkcs12.macIterationCount=1");
 
     /// @param directory the directory for the files
     /// @param algorithm `RSA` or `EC`
@@ -41,6 +51,8 @@ public record TestCertificate(Path certificate, Path key, Path keyStore, Path tr
                 "node",
                 "-keyalg",
                 algorithm,
+                "-keysize",
+                algorithm.equals("RSA") ? "2048" : "256",
                 "-dname",
                 subject,
                 "-validity",
@@ -66,19 +78,12 @@ public record TestCertificate(Path certificate, Path key, Path keyStore, Path tr
         Files.writeString(
                 key, pem("PRIVATE KEY", keys.getKey("node", PASSWORD.toCharArray()).getEncoded()));
         Path trusted = directory.resolve("trust.p12");
-        keytool(
-                "-importcert",
-                "-noprompt",
-                "-alias",
-                "node",
-                "-file",
-                certificate.toString(),
-                "-storetype",
-                "PKCS12",
-                "-keystore",
-                trusted.toString(),
-                "-storepass",
-                PASSWORD);
+        KeyStore trust = KeyStore.getInstance("PKCS12");
+        trust.load(null, null);
+        trust.setCertificateEntry("node", keys.getCertificate("node"));
+        try (OutputStream out = Files.newOutputStream(trusted)) {
+            trust.store(out, PASSWORD.toCharArray());
+        }
         return new TestCertificate(certificate, key, store, trusted);
     }
 
@@ -94,6 +99,7 @@ public record TestCertificate(Path certificate, Path key, Path keyStore, Path tr
 
     private static void keytool(String... arguments) throws IOException, InterruptedException {
         List<String> command = new java.util.ArrayList<>(List.of(arguments));
+        command.addAll(QUICK_FLAGS);
         command.addFirst(JavaProcess.sameJava().resolveSibling("keytool").toString());
         Path log = Files.createTempFile("keytool", ".log");
         try {

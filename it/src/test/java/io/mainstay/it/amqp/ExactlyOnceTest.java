@@ -11,6 +11,7 @@ import io.mainstay.testkit.NodeProcess;
 
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -37,9 +38,10 @@ import javax.sql.DataSource;
 /// Tests an outbox, a queue and an idempotent consumer while the node is killed with SIGKILL. Each
 /// row is enqueued once and in order, although many are resent. Each is processed once, although
 /// some are redelivered.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class ExactlyOnceTest {
 
-    private static final int KILLS = Boolean.getBoolean("mainstay.long") ? 30 : 2;
+    private static final int KILLS = 30;
     private static final int ROWS = KILLS * 3_000;
     private static final String EXCHANGE = "orders";
     private static final String TO_BE_HANDLED = "to-be-handled";

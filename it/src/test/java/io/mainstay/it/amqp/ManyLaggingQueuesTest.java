@@ -16,6 +16,7 @@ import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -34,13 +35,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// Tests a fanout to many queues, with publishers that do not wait for confirms and one channel
 /// that consumes everything without acking. The node's heap is too small for the queues' indexes
 /// and that channel's unacked messages.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class ManyLaggingQueuesTest {
 
-    private static final boolean LONG = Boolean.getBoolean("mainstay.long");
-    private static final String HEAP = LONG ? "-Xmx256m" : "-Xmx192m";
-    private static final int QUEUES = LONG ? 1_500 : 300;
-    private static final int PUBLISHERS = LONG ? 100 : 5;
-    private static final int MESSAGES = LONG ? 100 : 600;
+    private static final String HEAP = "-Xmx256m";
+    private static final int QUEUES = 1_500;
+    private static final int PUBLISHERS = 100;
+    private static final int MESSAGES = 100;
 
     private static final int ALL = PUBLISHERS * MESSAGES;
 

@@ -11,8 +11,9 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.DefaultSaslConfig;
 import com.rabbitmq.client.PossibleAuthenticationFailureException;
 
-import io.mainstay.testkit.NodeProcess;
+import io.mainstay.it.EmbeddedNode;
 import io.mainstay.testkit.TestCertificate;
+import io.mainstay.testkit.TestNode;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -48,7 +49,7 @@ class TlsTest {
 
     private static final String SUBJECT = "CN=orders,OU=Sales,O=Shop";
 
-    private static NodeProcess node;
+    private static TestNode node;
     private static TestCertificate own;
     private static TestCertificate orders;
 
@@ -61,7 +62,7 @@ class TlsTest {
         Path clientCa = directory.resolve("ca.pem");
         Files.copy(orders.certificate(), clientCa);
         node =
-                NodeProcess.start(
+                EmbeddedNode.start(
                         directory.resolve("node"),
                         "tls.certificate=" + own.certificate(),
                         "tls.key=" + own.key(),

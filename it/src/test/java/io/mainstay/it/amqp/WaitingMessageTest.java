@@ -15,6 +15,7 @@ import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.File;
@@ -29,12 +30,13 @@ import java.util.stream.Stream;
 /// Leaves a few messages in an idle queue while many times the journal's size flows through other
 /// queues, in the same raft group and in others. The disk must not fill up, and the messages must
 /// be delivered unchanged, even after a kill.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class WaitingMessageTest {
     private static final int MIB = 1 << 20;
     private static final int SEGMENT_MIB = 16;
 
     /// The traffic sent before the kill, and again after it.
-    private static final int TRAFFIC_MIB = Boolean.getBoolean("mainstay.long") ? 2_048 : 96;
+    private static final int TRAFFIC_MIB = 2_048;
 
     /// The journal's maximum size without its spare files: four segments pinned by bodies, one at
     /// each end, and one for a relocation in progress.

@@ -36,8 +36,8 @@ import java.util.stream.Collectors;
 class CoordinationFaultsTest {
 
     private static final boolean LONG = Boolean.getBoolean("mainstay.long");
-    private static final int FAULTS = Integer.getInteger("faults", LONG ? 100 : 2);
-    private static final int LOCK_HANDOVERS = 500;
+    private static final int FAULTS = Integer.getInteger("faults", LONG ? 100 : 1);
+    private static final int LOCK_HANDOVERS = LONG ? 500 : 100;
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /// Finds the leader of the first service raft group, which hosts the tree.

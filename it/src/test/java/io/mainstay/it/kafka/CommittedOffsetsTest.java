@@ -3,8 +3,9 @@ package io.mainstay.it.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mainstay.it.EmbeddedNode;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestNode;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -43,7 +44,7 @@ class CommittedOffsetsTest {
 
     @Test
     void offsetsAreReadableAsATopicAndSurviveRejectedCommits() throws Exception {
-        try (NodeProcess node = NodeProcess.start(directory);
+        try (TestNode node = EmbeddedNode.start(directory);
                 Admin admin = Admin.create(KafkaClientsTest.client(node))) {
             assertThat(status(node, "GET", "groups/billing"))
                     .as("before any client has asked for a coordinator")
@@ -54,8 +55,8 @@ class CommittedOffsetsTest {
             assertThat(status(node, "DELETE", "topics/__consumer_offsets")).isEqualTo(400);
             assertThat(readTopic(node)).containsExactly(10L, 1_000L);
         }
-        try (NodeProcess full =
-                        NodeProcess.start(
+        try (TestNode full =
+                        EmbeddedNode.start(
                                 directory,
                                 "disk.watermark-bytes=" + 2 * directory.toFile().getTotalSpace());
                 KafkaConsumer<String, String> writer =
@@ -76,7 +77,7 @@ class CommittedOffsetsTest {
     }
 
     /// Commits 10, aborts 500 and commits 1,000 in a transaction.
-    private static void commit(NodeProcess node) {
+    private static void commit(TestNode node) {
         try (KafkaConsumer<String, String> consumer =
                         KafkaClientsTest.consumer(node, "group.id", "billing");
                 KafkaProducer<String, String> producer =
@@ -94,7 +95,7 @@ class CommittedOffsetsTest {
     }
 
     /// The offsets in `__consumer_offsets`, up to 1,000.
-    private static List<Long> readTopic(NodeProcess node) {
+    private static List<Long> readTopic(TestNode node) {
         List<Long> offsets = new ArrayList<>();
         GroupCoordinatorRecordSerde serde = new GroupCoordinatorRecordSerde();
         try (KafkaConsumer<byte[], byte[]> monitor =
@@ -130,7 +131,7 @@ class CommittedOffsetsTest {
         return offsets;
     }
 
-    private static int status(NodeProcess node, String method, String path) throws Exception {
+    private static int status(TestNode node, String method, String path) throws Exception {
         try (HttpClient http = HttpClient.newHttpClient()) {
             URI uri = URI.create(node.httpUrl() + "/api/v1/messaging/" + path);
             return http.send(

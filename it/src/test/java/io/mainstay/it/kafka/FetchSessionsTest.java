@@ -2,7 +2,8 @@ package io.mainstay.it.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.testkit.NodeProcess;
+import io.mainstay.it.EmbeddedNode;
+import io.mainstay.testkit.TestNode;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -48,7 +49,7 @@ class FetchSessionsTest {
     private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
 
     @TempDir static Path directory;
-    private static NodeProcess node;
+    private static TestNode node;
     private static KafkaProducer<String, String> producer;
     private String topic = "";
     private RawKafkaClient client;
@@ -56,7 +57,7 @@ class FetchSessionsTest {
 
     @BeforeAll
     static void start() {
-        node = NodeProcess.start(directory);
+        node = EmbeddedNode.start(directory);
         producer = KafkaClientsTest.producer(node);
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestNode;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -69,7 +70,7 @@ class KafkaClientsTest {
         node.close();
     }
 
-    static Map<String, Object> client(NodeProcess of, Object... more) {
+    static Map<String, Object> client(TestNode of, Object... more) {
         Map<String, Object> settings = new HashMap<>();
         settings.put("bootstrap.servers", "127.0.0.1:" + of.kafkaPort());
         for (int i = 0; i < more.length; i += 2) {
@@ -78,12 +79,12 @@ class KafkaClientsTest {
         return settings;
     }
 
-    static KafkaProducer<String, String> producer(NodeProcess of, Object... more) {
+    static KafkaProducer<String, String> producer(TestNode of, Object... more) {
         return new KafkaProducer<>(
                 client(of, more), new StringSerializer(), new StringSerializer());
     }
 
-    static KafkaConsumer<String, String> consumer(NodeProcess of, Object... more) {
+    static KafkaConsumer<String, String> consumer(TestNode of, Object... more) {
         Map<String, Object> settings = client(of, more);
         settings.putIfAbsent("auto.offset.reset", "earliest");
         return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());

@@ -2,8 +2,9 @@ package io.mainstay.it.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.it.EmbeddedNode;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestNode;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
@@ -36,12 +37,12 @@ class KafkaDescriptionsTest {
     private static final Duration DEADLINE = Duration.ofMinutes(1);
 
     @TempDir static Path directory;
-    private static NodeProcess node;
+    private static TestNode node;
     private static Admin admin;
 
     @BeforeAll
     static void start() {
-        node = NodeProcess.start(directory, "kafka.partitions=3");
+        node = EmbeddedNode.start(directory, "kafka.partitions=3");
         admin = Admin.create(KafkaClientsTest.client(node));
     }
 

@@ -29,7 +29,7 @@ import java.util.stream.IntStream;
 /// committed offsets.
 class KafkaKillTest {
 
-    private static final int ROUNDS = Boolean.getBoolean("mainstay.long") ? 30 : 2;
+    private static final int ROUNDS = Boolean.getBoolean("mainstay.long") ? 30 : 1;
     private static final int PARTITIONS = 3;
     private static final String TOPIC = "survivors";
     private static final Duration TIMEOUT = Duration.ofSeconds(90);

@@ -2,7 +2,8 @@ package io.mainstay.it.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.testkit.NodeProcess;
+import io.mainstay.it.EmbeddedNode;
+import io.mainstay.testkit.TestNode;
 
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -83,7 +84,7 @@ class OldestVersionsTest {
 
     @Test
     void eachRequestIsServedInItsOldestVersion() throws Exception {
-        try (NodeProcess node = NodeProcess.start(directory)) {
+        try (TestNode node = EmbeddedNode.start(directory)) {
             try (KafkaProducer<String, String> producer = KafkaClientsTest.producer(node)) {
                 producer.send(new ProducerRecord<>(TOPIC, "value")).get();
             }
@@ -103,7 +104,7 @@ class OldestVersionsTest {
 
     @Test
     void unknownVersionGetsAVersionZeroResponse() throws Exception {
-        try (NodeProcess node = NodeProcess.start(directory);
+        try (TestNode node = EmbeddedNode.start(directory);
                 Socket socket = new Socket("127.0.0.1", node.kafkaPort())) {
             ByteBuffer later = ByteBuffer.allocate(15);
             later.putInt(11).putShort(ApiKeys.API_VERSIONS.id).putShort((short) 99).putInt(7);

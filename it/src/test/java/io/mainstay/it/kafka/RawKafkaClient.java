@@ -1,6 +1,6 @@
 package io.mainstay.it.kafka;
 
-import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestNode;
 
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -25,12 +25,12 @@ final class RawKafkaClient implements Closeable {
     private final ArrayDeque<RequestHeader> inFlight = new ArrayDeque<>();
     private int requests;
 
-    RawKafkaClient(NodeProcess node) throws IOException {
+    RawKafkaClient(TestNode node) throws IOException {
         this(node, 0);
     }
 
     /// @param receiveBuffer the socket's receive buffer size in bytes, or 0 for the default
-    RawKafkaClient(NodeProcess node, int receiveBuffer) throws IOException {
+    RawKafkaClient(TestNode node, int receiveBuffer) throws IOException {
         if (receiveBuffer > 0) {
             socket.setReceiveBufferSize(receiveBuffer);
         }

@@ -3,8 +3,9 @@ package io.mainstay.it.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mainstay.it.EmbeddedNode;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestNode;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -44,11 +45,11 @@ class ShareGroupsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     @TempDir static Path directory;
-    private static NodeProcess node;
+    private static TestNode node;
 
     @BeforeAll
     static void start() {
-        node = NodeProcess.start(directory);
+        node = EmbeddedNode.start(directory);
     }
 
     @AfterAll

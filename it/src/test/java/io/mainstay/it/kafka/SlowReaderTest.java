@@ -16,6 +16,7 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -61,6 +62,7 @@ class SlowReaderTest {
     /// Each client fetches megabytes from a different offset. Only part of the topic is in the
     /// node's memory.
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void manySlowReadersDoNotFillTheNode() throws Exception {
         String value = "x".repeat(100_000);
         List<RawKafkaClient> readers = new ArrayList<>();

@@ -10,7 +10,8 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.Delivery;
 
-import io.mainstay.testkit.NodeProcess;
+import io.mainstay.it.EmbeddedNode;
+import io.mainstay.testkit.TestNode;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -42,12 +43,12 @@ class TopicsAsStreamsTest {
     private static final int TIMEOUT_SECONDS = 60;
 
     @TempDir static Path directory;
-    private static NodeProcess node;
+    private static TestNode node;
     private static Connection rabbit;
 
     @BeforeAll
     static void start() throws Exception {
-        node = NodeProcess.start(directory);
+        node = EmbeddedNode.start(directory);
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHandshakeTimeout(TIMEOUT_SECONDS * 1_000);
         factory.setHost("127.0.0.1");

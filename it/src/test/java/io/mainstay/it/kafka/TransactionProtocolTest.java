@@ -3,8 +3,9 @@ package io.mainstay.it.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mainstay.it.EmbeddedNode;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestNode;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
@@ -64,13 +65,13 @@ class TransactionProtocolTest {
                     Errors.CONCURRENT_TRANSACTIONS);
 
     @TempDir static Path directory;
-    private static NodeProcess node;
+    private static TestNode node;
     private static Admin admin;
     private static RawKafkaClient raw;
 
     @BeforeAll
     static void start() throws IOException {
-        node = NodeProcess.start(directory, "kafka.transaction-max-timeout-ms=" + MAX_TIMEOUT_MS);
+        node = EmbeddedNode.start(directory, "kafka.transaction-max-timeout-ms=" + MAX_TIMEOUT_MS);
         admin = Admin.create(KafkaClientsTest.client(node));
         raw = new RawKafkaClient(node);
         for (byte kind = 0; kind < 2; kind++) {

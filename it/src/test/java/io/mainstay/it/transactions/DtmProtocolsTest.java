@@ -10,9 +10,10 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.mainstay.it.EmbeddedNode;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.TestNode;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -37,7 +38,7 @@ class DtmProtocolsTest {
 
     @TempDir static Path directory;
 
-    private static NodeProcess node;
+    private static TestNode node;
     private static FakeBranchService shop;
     private static FakeGrpcBranchService stock;
     private static ManagedChannel dtm;
@@ -46,7 +47,7 @@ class DtmProtocolsTest {
     static void start() throws Exception {
         shop = new FakeBranchService();
         stock = new FakeGrpcBranchService();
-        node = NodeProcess.start(directory.resolve("node"), "transactions.retry-ms=300");
+        node = EmbeddedNode.start(directory.resolve("node"), "transactions.retry-ms=300");
         dtm =
                 NettyChannelBuilder.forAddress("127.0.0.1", node.dtmGrpcPort())
                         .usePlaintext()

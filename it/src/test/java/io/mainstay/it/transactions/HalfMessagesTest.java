@@ -8,9 +8,10 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.GetResponse;
 
+import io.mainstay.it.EmbeddedNode;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.TestNode;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +31,7 @@ class HalfMessagesTest {
 
     @TempDir Path directory;
 
-    private static void prepare(NodeProcess node, String gid) throws Exception {
+    private static void prepare(TestNode node, String gid) throws Exception {
         String draft =
                 """
                 {"gid":"%s","trans_type":"msg","query_prepared":"queue:///orders.check","timeout_to_fail":1,
@@ -75,7 +76,7 @@ class HalfMessagesTest {
     void halfMessageIsDeliveredOnlyAfterItsPublisherCommits() throws Exception {
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHandshakeTimeout((int) TIMEOUT.toMillis());
-        try (NodeProcess node = NodeProcess.start(directory, "transactions.timeout-ms=2000")) {
+        try (TestNode node = EmbeddedNode.start(directory, "transactions.timeout-ms=2000")) {
             factory.setPort(node.amqpPort());
             try (Connection connection = factory.newConnection();
                     Channel channel = connection.createChannel()) {
@@ -116,7 +117,7 @@ class HalfMessagesTest {
     void undecidedSenderGetsACheckBackOnItsQueue() throws Exception {
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHandshakeTimeout((int) TIMEOUT.toMillis());
-        try (NodeProcess node = NodeProcess.start(directory)) {
+        try (TestNode node = EmbeddedNode.start(directory)) {
             factory.setPort(node.amqpPort());
             try (Connection connection = factory.newConnection();
                     Channel channel = connection.createChannel()) {

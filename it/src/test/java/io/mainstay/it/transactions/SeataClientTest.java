@@ -2,10 +2,11 @@ package io.mainstay.it.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.transactions.SeataFixture.Result;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.TestNode;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,12 +29,12 @@ class SeataClientTest {
     @TempDir static Path directory;
 
     private static SeataFixture seata;
-    private static NodeProcess node;
+    private static TestNode node;
 
     @BeforeAll
     static void start() throws Exception {
         node =
-                NodeProcess.start(
+                EmbeddedNode.start(
                         directory.resolve("node"),
                         "seata.registry.types=zk,eureka",
                         "seata.undo-log.clean-interval-ms=2000");

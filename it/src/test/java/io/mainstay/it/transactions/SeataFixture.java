@@ -8,6 +8,7 @@ import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.TestNode;
 
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -214,7 +215,7 @@ public final class SeataFixture implements AutoCloseable {
     }
 
     /// Adds the node's first user, after which it requires credentials. Returns a token.
-    static String addUser(NodeProcess node) throws IOException, InterruptedException {
+    static String addUser(TestNode node) throws IOException, InterruptedException {
         String user = node.httpUrl() + "/api/v1/users/root";
         TestHttp.call("PUT", user, "{\"role\":\"ADMIN\",\"password\":\"correct horse\"}");
         String basic =
@@ -235,7 +236,7 @@ public final class SeataFixture implements AutoCloseable {
     }
 
     /// Waits until the admin API shows the transaction in that status, and returns its JSON.
-    public static String awaitStatus(NodeProcess node, String xid, String status) {
+    public static String awaitStatus(TestNode node, String xid, String status) {
         return Conditions.awaitValue(
                 xid + " " + status,
                 Duration.ofMinutes(1),

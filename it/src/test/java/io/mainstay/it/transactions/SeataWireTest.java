@@ -10,8 +10,9 @@ import static io.mainstay.it.transactions.SeataWireClient.XA;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.transactions.SeataWireClient.Call;
-import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestNode;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -40,14 +41,14 @@ class SeataWireTest {
 
     @TempDir static Path directory;
 
-    private static NodeProcess node;
+    private static TestNode node;
     private static String token;
 
     private final List<SeataWireClient> clients = new ArrayList<>();
 
     @BeforeAll
     static void start() throws Exception {
-        node = NodeProcess.start(directory.resolve("node"));
+        node = EmbeddedNode.start(directory.resolve("node"));
         token = SeataFixture.addUser(node);
     }
 

@@ -19,6 +19,7 @@ import java.util.Objects;
 
 /// Opens data directories of the oldest supported release (aff6185) with the current one.
 /// [DirectoryMaker] creates them.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class UpgradeTest {
 
     static final int[] GROUPS = {1, 8, 64};
@@ -40,7 +41,6 @@ class UpgradeTest {
 
     @ParameterizedTest
     @CsvSource({"1, true", "1, false", "8, false", "64, true", "64, false"})
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void allDataSurvivesTheUpgrade(int groups, boolean killed) throws Exception {
         assertComplete(groups, killed);
     }

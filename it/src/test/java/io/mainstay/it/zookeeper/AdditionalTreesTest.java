@@ -3,9 +3,10 @@ package io.mainstay.it.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.CliRunner;
-import io.mainstay.testkit.NodeProcess;
+import io.mainstay.it.EmbeddedNode;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestCertificate;
+import io.mainstay.testkit.TestNode;
 
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
@@ -30,8 +31,8 @@ class AdditionalTreesTest {
     void aTreeHasAPortOverTlsAndCommandsReachIt() throws Exception {
         TestCertificate certificate = TestCertificate.create(directory.resolve("tls"), "EC");
         int port = ReservedPorts.reserve();
-        try (NodeProcess node =
-                        NodeProcess.start(
+        try (TestNode node =
+                        EmbeddedNode.start(
                                 directory.resolve("node"),
                                 "tls.certificate=" + certificate.certificate(),
                                 "tls.key=" + certificate.key(),

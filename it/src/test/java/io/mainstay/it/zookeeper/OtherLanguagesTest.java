@@ -3,7 +3,8 @@ package io.mainstay.it.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.mainstay.testkit.NodeProcess;
+import io.mainstay.it.EmbeddedNode;
+import io.mainstay.testkit.TestNode;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -42,12 +43,12 @@ class OtherLanguagesTest {
                     "watchers");
 
     @TempDir static Path directory;
-    private static NodeProcess node;
+    private static TestNode node;
 
     @BeforeAll
     static void start() {
         node =
-                NodeProcess.start(
+                EmbeddedNode.start(
                         directory.resolve("node"),
                         // The digest of the password "test", which kazoo's tests use.
                         "zookeeper.super-digest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=");

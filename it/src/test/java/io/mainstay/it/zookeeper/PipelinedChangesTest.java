@@ -3,9 +3,11 @@ package io.mainstay.it.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.zookeeper.differential.ZooKeeperWireClient;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestNode;
 
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
@@ -69,13 +71,13 @@ class PipelinedChangesTest {
     @Test
     void deleteIsNotAppliedAfterARejectedCreate() throws Exception {
         ConnectResponse session;
-        try (NodeProcess node = NodeProcess.start(home);
+        try (TestNode node = EmbeddedNode.start(home);
                 ZooKeeperWireClient client = new ZooKeeperWireClient(node.zooKeeperPort())) {
             session = client.handshake(0, new byte[16], 0);
             client.call(OpCode.create, creation("/old"));
         }
         DeleteRequest deletion = new DeleteRequest("/old", -1);
-        try (NodeProcess node = NodeProcess.start(home, "disk.watermark-bytes=1024GiB");
+        try (TestNode node = EmbeddedNode.start(home, "disk.watermark-bytes=1024GiB");
                 ZooKeeperWireClient first = new ZooKeeperWireClient(node.zooKeeperPort());
                 ZooKeeperWireClient second = new ZooKeeperWireClient(node.zooKeeperPort())) {
             first.handshake(session.getSessionId(), session.getPasswd(), 0);

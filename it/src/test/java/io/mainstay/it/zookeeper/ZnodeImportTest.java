@@ -8,9 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.it.CliRunner;
+import io.mainstay.it.EmbeddedNode;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
+import io.mainstay.testkit.TestNode;
 
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -56,7 +57,7 @@ class ZnodeImportTest {
     private static final byte[] DATA = {1, 2, 3};
 
     @TempDir static Path home;
-    private static NodeProcess node;
+    private static TestNode node;
     private static Source source;
     private static ZooKeeper sourceClient;
     private static ZooKeeper nodeClient;
@@ -101,7 +102,7 @@ class ZnodeImportTest {
     static void start() throws Exception {
         System.setProperty("zookeeper.extendedTypesEnabled", "true");
         System.setProperty("zookeeper.forceSync", "no");
-        node = NodeProcess.start(home.resolve("node"), "coordination.container-sweep-ms=100");
+        node = EmbeddedNode.start(home.resolve("node"), "coordination.container-sweep-ms=100");
         source = new Source(home.resolve("source"));
         sourceClient = owner(source.factory.getLocalPort());
         nodeClient = owner(node.zooKeeperPort());

@@ -17,9 +17,15 @@ public final class SimulationRunner {
     /// Runs three voters under all faults at once.
     ///
     /// @param test module, class and method, for the command that replays a failing seed
-    /// @param seeds the default number of seeds
+    /// @param seeds the number of seeds that a long run multiplies; a default run has at most two
     public static void run(String test, int seeds, Supplier<SimWorkload> workload) {
-        run(test, seeds, 3, FaultMix::allFaults, workload, PlantedBug.NONE);
+        run(
+                test,
+                SEED_MULTIPLIER > 1 ? seeds : Math.min(seeds, 2),
+                3,
+                FaultMix::allFaults,
+                workload,
+                PlantedBug.NONE);
     }
 
     /// Runs the given number of nodes under the given faults.

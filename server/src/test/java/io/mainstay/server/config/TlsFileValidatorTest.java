@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.head.base.TlsKeyFiles;
 
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,13 +18,13 @@ import java.util.concurrent.TimeUnit;
 
 class TlsFileValidatorTest {
 
-    @TempDir Path directory;
+    @TempDir static Path directory;
 
-    private Path certificate;
-    private Path key;
+    private static Path certificate;
+    private static Path key;
 
-    @BeforeEach
-    void createKeyPair() throws Exception {
+    @BeforeAll
+    static void createKeyPair() throws Exception {
         Path store = directory.resolve("store.p12");
         Process keytool =
                 new ProcessBuilder(
@@ -57,7 +57,7 @@ class TlsFileValidatorTest {
                         keys.getKey("node", "changeit".toCharArray()).getEncoded());
     }
 
-    private Path write(String name, String what, byte[] bytes) throws IOException {
+    private static Path write(String name, String what, byte[] bytes) throws IOException {
         return Files.writeString(
                 directory.resolve(name),
                 "-----BEGIN %s-----\n%s\n-----END %s-----\n"

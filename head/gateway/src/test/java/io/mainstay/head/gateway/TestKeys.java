@@ -29,6 +29,10 @@ final class TestKeys {
         List<String> line = new ArrayList<>();
         line.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
         line.add("-J-XX:TieredStopAtLevel=1");
+        // The password is public, so stretching it is pointless.
+        for (String use : List.of("keyPbe", "certPbe", "mac")) {
+            line.add("-J-Dkeystore.pkcs12." + use + "IterationCount=1");
+        }
         line.addAll(List.of(arguments));
         line.addAll(
                 List.of("-keystore", directory.resolve("keys").toString(), "-storepass", PASSWORD));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestNode;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,7 +72,7 @@ class RabbitMqDifferentialTest {
         Files.write(Path.of(file), lines);
     }
 
-    static BrokerEndpoint peer(NodeProcess node) {
+    static BrokerEndpoint peer(TestNode node) {
         return BrokerEndpoint.on(
                 node.amqpPort(), "http://127.0.0.1:" + node.managementPort() + "/api/");
     }

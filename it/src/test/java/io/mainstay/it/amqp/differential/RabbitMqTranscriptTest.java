@@ -2,7 +2,8 @@ package io.mainstay.it.amqp.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.testkit.NodeProcess;
+import io.mainstay.it.EmbeddedNode;
+import io.mainstay.testkit.TestNode;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +26,7 @@ class RabbitMqTranscriptTest {
     @Test
     void clientsGetTheResponsesRecordedFromRabbitMq() throws Exception {
         StringBuilder differences = new StringBuilder();
-        try (NodeProcess node = NodeProcess.start(directory.resolve("node"))) {
+        try (TestNode node = EmbeddedNode.start(directory.resolve("node"))) {
             for (ScriptTranscript transcript : transcripts()) {
                 AmqpScript script = RabbitMqDifferentialTest.script(transcript.seed());
                 assertThat(script.steps().stream().map(ScriptStep::text))

@@ -11,6 +11,7 @@ import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
@@ -24,11 +25,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Compares both gateways on seven requests per predicate and filter. With `-Dmainstay.long=true`
-/// it sends fifty, and more until each predicate has matched and missed often enough.
+/// Compares both gateways on fifty requests per predicate and filter, and more until each predicate
+/// has matched and missed often enough.
 ///
 /// [GatewayDeviations] lists the intended differences. The counts are written to
 /// `target/gateway-differential.txt`.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class SpringCloudGatewayTest {
 
     /// The most requests spent on making one predicate match and miss often enough.
@@ -89,8 +91,7 @@ class SpringCloudGatewayTest {
 
     private static void compare(RecordingUpstream service, int ours, int theirs) throws Exception {
         long seed = Long.getLong("mainstay.seed", 1);
-        boolean lengthy = Boolean.getBoolean("mainstay.long");
-        int each = lengthy ? 50 : 7;
+        int each = 50;
         ClauseCoverage tally = new ClauseCoverage();
         GatewayRequestGenerator questions = new GatewayRequestGenerator(seed);
         Map<String, String> differences = new LinkedHashMap<>();
@@ -127,9 +128,7 @@ class SpringCloudGatewayTest {
                                 meant.size(),
                                 String.join("\n", new TreeSet<>(meant)),
                                 tally));
-        if (lengthy) {
-            assertThat(tally.undercovered()).as("nothing was shown about them").isEmpty();
-        }
+        assertThat(tally.undercovered()).as("nothing was shown about them").isEmpty();
         assertThat(String.join("\n\n", differences.values())).as("seed %d", seed).isEmpty();
         assertThat(meant).as("most must be equal").hasSizeLessThan(number / 4);
     }
@@ -138,7 +137,7 @@ class SpringCloudGatewayTest {
     /// date.
     private static boolean needsMoreRequests(
             Set<Boolean> sides, ClauseCoverage tally, String about) {
-        return Boolean.getBoolean("mainstay.long") && sides.size() == 2 && !tally.isEnough(about);
+        return sides.size() == 2 && !tally.isEnough(about);
     }
 
     private static String exchange(

@@ -5,8 +5,9 @@ import static io.mainstay.it.kafka.differential.KafkaMessage.of;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.it.EmbeddedNode;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestNode;
 
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -28,13 +29,13 @@ import java.util.stream.Stream;
 class KafkaErrorCodesTest {
 
     @TempDir static Path directory;
-    private static NodeProcess node;
+    private static TestNode node;
     private static KafkaWireConnection client;
     private static Object topicId;
 
     @BeforeAll
     static void start() {
-        node = NodeProcess.start(directory);
+        node = EmbeddedNode.start(directory);
         client = new KafkaWireConnection(node.kafkaPort(), false);
         topicId = client.send(ApiKeys.CREATE_TOPICS, 7, creation(topic("t"))).first("topic_id");
         Conditions.await(

@@ -2,7 +2,8 @@ package io.mainstay.it.zookeeper.differential;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.testkit.NodeProcess;
+import io.mainstay.it.EmbeddedNode;
+import io.mainstay.testkit.TestNode;
 
 import org.apache.zookeeper.server.NIOServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
@@ -37,13 +38,13 @@ class ZooKeeperDifferentialTest {
     private static final int MIN_OCCURRENCES = 20;
 
     @TempDir static Path home;
-    private static NodeProcess node;
+    private static TestNode node;
     private static NIOServerCnxnFactory peer;
     private static final ScriptCoverage COVERAGE = new ScriptCoverage();
 
     @BeforeAll
     static void start() throws Exception {
-        node = NodeProcess.start(home.resolve("node"));
+        node = EmbeddedNode.start(home.resolve("node"));
         System.setProperty("zookeeper.extendedTypesEnabled", "true");
         System.setProperty("zookeeper.forceSync", "no");
         File data = home.resolve("zookeeper").toFile();

@@ -1,0 +1,153 @@
+package io.mainstay.testkit;
+
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/// The addresses of a real node that a test has started, in its own JVM or in the test's JVM.
+public abstract class TestNode implements AutoCloseable {
+    private static final List<String> LISTENERS =
+            List.of(
+                    "http",
+                    "eureka",
+                    "grpc",
+                    "amqp",
+                    "amqps",
+                    "rabbitmq",
+                    "zookeeper",
+                    "dtm",
+                    "dtm-grpc",
+                    "kafka",
+                    "kafka-tls",
+                    "seata");
+
+    private final String scheme;
+    private final String address;
+
+    /// By listener. A port is reserved before the first start, and is 0 if the node did not open it.
+    private final Map<String, Integer> ports = new LinkedHashMap<>();
+
+    /// @param settings the node's `key=value` pairs
+    protected TestNode(List<String> settings) {
+        scheme =
+                settings.stream().anyMatch(s -> s.startsWith("tls.certificate="))
+                        ? "https"
+                        : "http";
+        address =
+                settings.stream()
+                        .filter(s -> s.startsWith("bind="))
+                        .map(s -> s.substring("bind=".length()))
+                        .findFirst()
+                        .orElse("127.0.0.1");
+        LISTENERS.forEach(listener -> ports.put(listener, ReservedPorts.reserve()));
+    }
+
+    /// Returns the `key=value` pairs that move every listener off its default port.
+    protected final List<String> portSettings() {
+        List<String> settings = new ArrayList<>();
+        ports.forEach((listener, port) -> settings.add(listener + ".port=" + port));
+        settings.add("rabbitmq-metrics.port=0");
+        settings.add("zookeeper-tls.port=0");
+        return settings;
+    }
+
+    /// Records the ports that the started node has opened.
+    ///
+    /// @param urlOfListener returns an empty string for a listener that is not open
+    protected final void onReady(Function<String, String> urlOfListener) {
+        for (String required : List.of("http", "eureka", "grpc")) {
+            if (urlOfListener.apply(required).isEmpty()) {
+                throw new IllegalStateException("the node has no address of '" + required + "'");
+            }
+        }
+        ports.replaceAll((listener, _) -> portOf(urlOfListener.apply(listener)));
+    }
+
+    private static int portOf(String url) {
+        return url.isEmpty()
+                ? 0
+                : URI.create(url.contains("://") ? url : "http://" + url).getPort();
+    }
+
+    private int port(String listener) {
+        return ports.getOrDefault(listener, 0);
+    }
+
+    /// Returns the value for `eureka.client.serviceUrl.defaultZone`, with a trailing slash.
+    public String eurekaUrl() {
+        return scheme + "://" + address + ":" + port("eureka") + "/eureka/";
+    }
+
+    /// Like [#eurekaUrl()], with credentials in the form that Eureka clients accept.
+    public String eurekaUrl(String user, String password) {
+        return "%s://%s:%s@%s:%d/eureka/"
+                .formatted(scheme, user, password, address, port("eureka"));
+    }
+
+    /// Returns the base URL of the admin API and the console, without a trailing slash.
+    public String httpUrl() {
+        return scheme + "://" + address + ":" + port("http");
+    }
+
+    /// Returns the address for clients: `127.0.0.1` unless `bind` is set.
+    public String address() {
+        return address;
+    }
+
+    /// Port of the streaming protocol on loopback.
+    public int grpcPort() {
+        return port("grpc");
+    }
+
+    /// Port of AMQP on loopback; 0 if the node does not listen there.
+    public int amqpPort() {
+        return port("amqp");
+    }
+
+    /// Port of AMQP over TLS on loopback; 0 if the node does not listen there.
+    public int amqpsPort() {
+        return port("amqps");
+    }
+
+    /// Port of RabbitMQ's management API on loopback; 0 if the node does not listen there.
+    public int managementPort() {
+        return port("rabbitmq");
+    }
+
+    /// Port of ZooKeeper's protocol on loopback; 0 if the node does not listen there.
+    public int zooKeeperPort() {
+        return port("zookeeper");
+    }
+
+    /// Port of dtm's API on loopback; 0 if the node does not listen there.
+    public int dtmPort() {
+        return port("dtm");
+    }
+
+    /// Port of dtm's gRPC service on loopback; 0 if the node does not listen there.
+    public int dtmGrpcPort() {
+        return port("dtm-grpc");
+    }
+
+    /// Port of Kafka's protocol on loopback; 0 if the node does not listen there.
+    public int kafkaPort() {
+        return port("kafka");
+    }
+
+    /// Port of Kafka's protocol over TLS on loopback; 0 if the node does not listen there.
+    public int kafkaTlsPort() {
+        return port("kafka-tls");
+    }
+
+    /// Port of Seata's protocol on loopback; 0 if the node does not listen there.
+    public int seataPort() {
+        return port("seata");
+    }
+
+    /// Stops the node gracefully.
+    @Override
+    public abstract void close();
+}
