@@ -2,6 +2,19 @@ package io.mainstay.server.controller;
 
 import io.mainstay.cli.VersionCommand;
 import io.mainstay.head.base.ClusterAdmin;
+import io.mainstay.head.base.status.ClusterGroupJson;
+import io.mainstay.head.base.status.ClusterJson;
+import io.mainstay.head.base.status.ClusterNodeJson;
+import io.mainstay.head.base.status.DrainedJson;
+import io.mainstay.head.base.status.InvitationJson;
+import io.mainstay.head.base.status.MayStopJson;
+import io.mainstay.head.base.status.NodeNumberJson;
+import io.mainstay.head.base.status.RebalanceJson;
+import io.mainstay.head.base.status.RemovalJson;
+import io.mainstay.head.base.status.RemovedNodeJson;
+import io.mainstay.head.base.status.ReplacementJson;
+import io.mainstay.head.base.status.ReplicaPlanJson;
+import io.mainstay.head.base.status.UpgradeJson;
 import io.mainstay.kernel.cluster.AdvertisedPeerAddress;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.ClusterMember;
@@ -18,7 +31,6 @@ import io.mainstay.server.health.RaftGroupReport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -67,87 +79,74 @@ public final class ClusterAdminService implements ClusterAdmin {
     }
 
     @Override
-    public CompletionStage<Map<String, Object>> overview() {
+    public CompletionStage<ClusterJson> overview() {
         return collector.collect().thenApply(this::overview);
     }
 
-    private Map<String, Object> overview(ClusterStatusSnapshot now) {
-        List<Object> nodes = new ArrayList<>();
-        now.names()
-                .forEach(
-                        (node, name) -> {
-                            Map<String, Object> fields = new LinkedHashMap<>();
-                            fields.put("node", node);
-                            fields.put("name", name);
-                            boolean up = now.reports().containsKey(node);
-                            fields.put("state", up ? "up" : "away");
-                            fields.put(
-                                    "impairments",
-                                    now.impairments().getOrDefault(node, Set.of()).stream()
-                                            .map(Impairment::code)
-                                            .toList());
-                            fields.put("leads", now.leaderCount(node));
-                            fields.put("copies", now.hasDataReplicas(node));
-                            fields.put(
-                                    "queueVotes",
-                                    new DataReplicaPlacement(now).voterGroupCount(node));
-                            if (up) {
-                                fields.put("behind", now.lag(node));
-                                fields.put("clockMs", now.clockOffsetsMs().getOrDefault(node, 0L));
-                            }
-                            fields.put("mayStop", now.canStop(node));
-                            fields.put("stopSentence", now.messages().stopMessage(node));
-                            ClusterMember member = cluster.members().byNode().get(node);
-                            if (member != null) {
-                                fields.put("address", member.address());
-                                fields.put("clients", member.listeners());
-                                fields.put("drained", member.isDrained());
-                                fields.put("leaving", member.isLeaving());
-                                fields.put("zone", member.zone());
-                                fields.put("release", member.release());
-                            }
-                            nodes.add(fields);
-                        });
-        List<Object> all = new ArrayList<>();
+    private ClusterJson overview(ClusterStatusSnapshot now) {
+        List<ClusterNodeJson> nodes = new ArrayList<>();
+        now.names().forEach((node, name) -> nodes.add(describeNode(now, node, name)));
+        List<ClusterGroupJson> all = new ArrayList<>();
         for (RaftGroupReport group : now.groups().values()) {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("name", group.name());
-            fields.put("leader", now.leader(group));
-            fields.put("voters", group.voters());
-            fields.put("endOffset", group.end());
-            fields.put("behind", now.lag(group));
-            all.add(fields);
+            all.add(
+                    new ClusterGroupJson(
+                            group.name(),
+                            now.leader(group),
+                            group.voters(),
+                            group.end(),
+                            now.lag(group)));
         }
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("cluster", groups.clusterId());
-        fields.put("state", now.state().name());
-        fields.put("verdict", now.messages().summary());
-        fields.put("clocks", now.messages().clockSkewMessage());
         Map<Integer, String> zones = new TreeMap<>();
         cluster.members().byNode().forEach((node, member) -> zones.put(node, member.zone()));
-        fields.put("zones", now.messages().zoneMessage(zones));
         ReplicaMoveProgress progress =
                 ReplicaMoveProgress.of(now, cluster.members().byNode().values());
-        fields.put("moving", progress == null ? "" : progress.describe());
-        fields.put("movingFrom", progress == null ? 0 : progress.from());
-        fields.put("format", placement.placement().level());
-        fields.put("nodes", nodes);
-        fields.put("groups", all);
-        return fields;
+        return new ClusterJson(
+                groups.clusterId(),
+                now.state().name(),
+                now.messages().summary(),
+                now.messages().clockSkewMessage(),
+                now.messages().zoneMessage(zones),
+                progress == null ? "" : progress.describe(),
+                progress == null ? 0 : progress.from(),
+                placement.placement().level(),
+                nodes,
+                all);
+    }
+
+    private ClusterNodeJson describeNode(ClusterStatusSnapshot now, int node, String name) {
+        boolean up = now.reports().containsKey(node);
+        ClusterMember member = cluster.members().byNode().get(node);
+        return new ClusterNodeJson(
+                node,
+                name,
+                up ? "up" : "away",
+                now.impairments().getOrDefault(node, Set.of()).stream()
+                        .map(Impairment::code)
+                        .toList(),
+                now.leaderCount(node),
+                now.hasDataReplicas(node),
+                new DataReplicaPlacement(now).voterGroupCount(node),
+                up ? now.lag(node) : null,
+                up ? now.clockOffsetsMs().getOrDefault(node, 0L) : null,
+                now.canStop(node),
+                now.messages().stopMessage(node),
+                member == null ? null : member.address(),
+                member == null ? null : member.listeners(),
+                member == null ? null : member.isDrained(),
+                member == null ? null : member.isLeaving(),
+                member == null ? null : member.zone(),
+                member == null ? null : member.release());
     }
 
     @Override
-    public CompletionStage<Map<String, Object>> checkSafeToStop(String node) {
+    public CompletionStage<MayStopJson> checkSafeToStop(String node) {
         return collector
                 .collect()
                 .thenApply(
                         now -> {
                             int nodeId = resolveNodeId(now.names(), node);
-                            return Map.of(
-                                    "mayStop",
-                                    now.canStop(nodeId),
-                                    "sentence",
-                                    now.messages().stopMessage(nodeId));
+                            return new MayStopJson(
+                                    now.canStop(nodeId), now.messages().stopMessage(nodeId));
                         });
     }
 
@@ -188,7 +187,7 @@ public final class ClusterAdminService implements ClusterAdmin {
     }
 
     @Override
-    public CompletionStage<Map<String, Object>> drain(String node, boolean drained) {
+    public CompletionStage<DrainedJson> drain(String node, boolean drained) {
         Map<Integer, String> names = new TreeMap<>();
         cluster.members().byNode().forEach((nodeId, member) -> names.put(nodeId, member.name()));
         if (names.size() < 2) {
@@ -199,17 +198,11 @@ public final class ClusterAdminService implements ClusterAdmin {
         return cluster.drain(resolveNodeId(names, node), drained)
                 .thenApply(
                         member ->
-                                Map.of(
-                                        "node",
-                                        member.node(),
-                                        "name",
-                                        member.name(),
-                                        "drained",
-                                        member.isDrained()));
+                                new DrainedJson(member.node(), member.name(), member.isDrained()));
     }
 
     @Override
-    public CompletionStage<Map<String, Object>> invite(String requested) {
+    public CompletionStage<InvitationJson> invite(String requested) {
         String advertised;
         try {
             advertised = requested.isBlank() ? "" : address.withDefaultPort(requested.strip());
@@ -219,12 +212,9 @@ public final class ClusterAdminService implements ClusterAdmin {
         return cluster.invite(advertised)
                 .thenApply(
                         token ->
-                                Map.of(
-                                        "address",
+                                new InvitationJson(
                                         cluster.address(),
-                                        "token",
                                         token,
-                                        "note",
                                         loopbackWarning(cluster.address())));
     }
 
@@ -235,14 +225,14 @@ public final class ClusterAdminService implements ClusterAdmin {
     }
 
     @Override
-    public CompletionStage<Map<String, Object>> finalizeUpgrade(boolean dryRun) {
+    public CompletionStage<UpgradeJson> finalizeUpgrade(boolean dryRun) {
         Placement now = placement.placement();
         UpgradePlan upgrade = UpgradePlan.of(now, cluster.members());
         if (!upgrade.problem().isEmpty()) {
             return CompletableFuture.failedFuture(new IllegalStateException(upgrade.problem()));
         }
         if (dryRun || upgrade.to() == now.level()) {
-            return CompletableFuture.completedFuture(upgrade.fields());
+            return CompletableFuture.completedFuture(upgrade.toJson());
         }
         return MetaBootstrap.raiseFormatLevel(groups.meta(), upgrade.to(), VersionCommand.version())
                 .thenApply(
@@ -252,17 +242,17 @@ public final class ClusterAdminService implements ClusterAdmin {
                                         "The format level was not raised: " + outcome);
                             }
                             return UpgradePlan.of(placement.placement(), cluster.members())
-                                    .fields();
+                                    .toJson();
                         });
     }
 
     @Override
-    public CompletionStage<Map<String, Object>> rotateCa() {
-        return cluster.rotateCa().thenApply(done -> Map.of());
+    public CompletionStage<?> rotateCa() {
+        return cluster.rotateCa();
     }
 
     @Override
-    public CompletionStage<Map<String, Object>> planRemoval(String node) {
+    public CompletionStage<RemovalJson> planRemoval(String node) {
         return collector
                 .collect()
                 .thenApply(
@@ -274,22 +264,17 @@ public final class ClusterAdminService implements ClusterAdmin {
                                             nodeId,
                                             singleReplicaQueues.apply(nodeId),
                                             VoterPlan::voterCount);
-                            return Map.of(
-                                    "node",
+                            return new RemovalJson(
                                     nodeId,
-                                    "name",
                                     now.names().getOrDefault(nodeId, ""),
-                                    "objection",
                                     plan.problem(),
-                                    "losesData",
                                     plan.losesData(),
-                                    "steps",
                                     plan.steps());
                         });
     }
 
     @Override
-    public CompletionStage<Map<String, Object>> remove(String node, boolean allowDataLoss) {
+    public CompletionStage<RemovedNodeJson> remove(String node, boolean allowDataLoss) {
         return collector
                 .collect()
                 .thenCompose(
@@ -315,38 +300,42 @@ public final class ClusterAdminService implements ClusterAdmin {
                             }
                             return cluster.remove(nodeId);
                         })
-                .thenApply(removed -> Map.of("node", removed.node(), "name", removed.name()));
+                .thenApply(removed -> new RemovedNodeJson(removed.node(), removed.name()));
     }
 
     @Override
-    public CompletionStage<Map<String, Object>> planReplacement(String node) {
+    public CompletionStage<ReplacementJson> planReplacement(String node) {
         return replacements.planReplacement(node);
     }
 
     @Override
-    public CompletionStage<Map<String, Object>> replace(
-            String node, boolean cancel, boolean allowDataLoss) {
-        return replacements.replace(node, cancel, allowDataLoss);
+    public CompletionStage<ReplacementJson> replace(String node, boolean allowDataLoss) {
+        return replacements.replace(node, allowDataLoss);
     }
 
     @Override
-    public CompletionStage<Map<String, Object>> rebalance(
+    public CompletionStage<NodeNumberJson> cancelReplacement(String node) {
+        return replacements.cancel(node);
+    }
+
+    @Override
+    public CompletionStage<RebalanceJson> rebalance(
             Duration sampleTime, boolean roundRobin, boolean dryRun) {
         return rebalances.rebalance(sampleTime, roundRobin, dryRun);
     }
 
     @Override
-    public CompletionStage<Map<String, Object>> planReplicaMove(String from, String to) {
+    public CompletionStage<ReplicaPlanJson> planReplicaMove(String from, String to) {
         return replicaMoves.plan(from, to);
     }
 
     @Override
-    public CompletionStage<Map<String, Object>> moveReplicas(String from, String to) {
+    public CompletionStage<ReplicaPlanJson> moveReplicas(String from, String to) {
         return replicaMoves.move(from, to);
     }
 
     @Override
-    public CompletionStage<Map<String, Object>> cancelReplicaMove(String node) {
+    public CompletionStage<NodeNumberJson> cancelReplicaMove(String node) {
         return replicaMoves.cancel(node);
     }
 }

@@ -1,11 +1,15 @@
 package io.mainstay.server.controller;
 
+import io.mainstay.head.base.status.LeaderMoveJson;
+import io.mainstay.head.base.status.NodeLoadJson;
+import io.mainstay.head.base.status.RebalanceJson;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.server.health.ClusterStatusCollector;
 import io.mainstay.server.health.ClusterStatusSnapshot;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -35,7 +39,7 @@ final class LeaderRebalanceHandler {
     /// @param sampleTime how long the load of each raft group is measured
     /// @param roundRobin clears earlier assignments, so that all nodes lead the same number of
     ///     groups
-    CompletionStage<Map<String, Object>> rebalance(
+    CompletionStage<RebalanceJson> rebalance(
             Duration sampleTime, boolean roundRobin, boolean dryRun) {
         if (cluster.members().byNode().size() < 2) {
             return CompletableFuture.failedFuture(
@@ -46,7 +50,7 @@ final class LeaderRebalanceHandler {
             return (dryRun
                             ? CompletableFuture.<Void>completedFuture(null)
                             : assignLeaders(Map.of()))
-                    .thenApply(done -> Map.of("moves", List.of(), "nodes", List.of()));
+                    .thenApply(done -> new RebalanceJson(List.of(), List.of()));
         }
         return collector
                 .collectOnce()
@@ -61,7 +65,7 @@ final class LeaderRebalanceHandler {
                                         .thenCompose(now -> rebalance(earlier, now, dryRun)));
     }
 
-    private CompletionStage<Map<String, Object>> rebalance(
+    private CompletionStage<RebalanceJson> rebalance(
             ClusterStatusSnapshot earlier, ClusterStatusSnapshot now, boolean dryRun) {
         if (now.state() == ClusterStatusSnapshot.State.HALTED) {
             throw new IllegalStateException(now.messages().summary());
@@ -72,10 +76,10 @@ final class LeaderRebalanceHandler {
                 .map(ClusterMember::node)
                 .forEach(eligible::remove);
         LeaderBalancer balance = LeaderBalancer.of(earlier, now, eligible::contains);
-        Map<String, Object> fields = fields(now, balance);
+        RebalanceJson plan = toJson(now, balance);
         return dryRun || balance.moves().isEmpty()
-                ? CompletableFuture.completedFuture(fields)
-                : assignLeaders(balance.leaders()).thenApply(done -> fields);
+                ? CompletableFuture.completedFuture(plan)
+                : assignLeaders(balance.leaders()).thenApply(done -> plan);
     }
 
     /// @param leaders the preferred leader by raft group; groups that are not listed are assigned
@@ -98,36 +102,26 @@ final class LeaderRebalanceHandler {
         return done;
     }
 
-    private static Map<String, Object> fields(ClusterStatusSnapshot now, LeaderBalancer balance) {
-        List<Object> moves =
-                balance.moves().stream()
-                        .<Object>map(
-                                move ->
-                                        Map.of(
-                                                "group",
-                                                move.group(),
-                                                "from",
-                                                move.from() < 0 ? "" : now.name(move.from()),
-                                                "to",
-                                                now.name(move.to()),
-                                                "percent",
-                                                percent(move.share())))
-                        .toList();
-        List<Object> nodes =
-                balance.after().keySet().stream()
-                        .<Object>map(
-                                node ->
-                                        Map.of(
-                                                "node",
-                                                node,
-                                                "name",
-                                                now.name(node),
-                                                "percentBefore",
-                                                percent(balance.before().getOrDefault(node, 0.0)),
-                                                "percentAfter",
-                                                percent(balance.after().getOrDefault(node, 0.0))))
-                        .toList();
-        return Map.of("moves", moves, "nodes", nodes);
+    private static RebalanceJson toJson(ClusterStatusSnapshot now, LeaderBalancer balance) {
+        List<LeaderMoveJson> moves = new ArrayList<>();
+        for (var move : balance.moves()) {
+            moves.add(
+                    new LeaderMoveJson(
+                            move.group(),
+                            move.from() < 0 ? "" : now.name(move.from()),
+                            now.name(move.to()),
+                            percent(move.share())));
+        }
+        List<NodeLoadJson> nodes = new ArrayList<>();
+        for (int node : balance.after().keySet()) {
+            nodes.add(
+                    new NodeLoadJson(
+                            node,
+                            now.name(node),
+                            percent(balance.before().getOrDefault(node, 0.0)),
+                            percent(balance.after().getOrDefault(node, 0.0))));
+        }
+        return new RebalanceJson(moves, nodes);
     }
 
     private static long percent(double share) {

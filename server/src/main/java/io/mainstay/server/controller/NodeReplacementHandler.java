@@ -1,14 +1,14 @@
 package io.mainstay.server.controller;
 
+import io.mainstay.head.base.status.NodeNumberJson;
+import io.mainstay.head.base.status.ReplacementJson;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.server.health.ClusterStatusCollector;
 import io.mainstay.server.health.ClusterStatusSnapshot;
 
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
 
@@ -35,13 +35,13 @@ final class NodeReplacementHandler {
         return cluster.members().byNode().values();
     }
 
-    CompletionStage<Map<String, Object>> planReplacement(String node) {
+    CompletionStage<ReplacementJson> planReplacement(String node) {
         return collector
                 .collect()
                 .thenApply(
                         now -> {
                             int nodeId = ClusterAdminService.resolveNodeId(now.names(), node);
-                            return fields(
+                            return toJson(
                                     now,
                                     nodeId,
                                     NodeReplacementPlan.of(
@@ -52,30 +52,25 @@ final class NodeReplacementHandler {
                         });
     }
 
-    private static Map<String, Object> fields(
+    private static ReplacementJson toJson(
             ClusterStatusSnapshot now, int node, NodeReplacementPlan plan) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("node", node);
-        fields.put("name", now.names().getOrDefault(node, ""));
-        fields.put("objection", plan.problem());
-        fields.put("needsMachine", plan.needsNewMachine());
-        fields.put("losesData", plan.losesData());
-        fields.put("votes", NodeReplacementPlan.voterGroupCount(now, node));
-        fields.put("steps", plan.steps());
-        return fields;
+        return new ReplacementJson(
+                node,
+                now.names().getOrDefault(node, ""),
+                plan.problem(),
+                plan.needsNewMachine(),
+                plan.losesData(),
+                NodeReplacementPlan.voterGroupCount(now, node),
+                plan.steps());
     }
 
-    CompletionStage<Map<String, Object>> replace(
-            String node, boolean cancel, boolean allowDataLoss) {
+    CompletionStage<ReplacementJson> replace(String node, boolean allowDataLoss) {
         return collector
                 .collect()
                 .thenCompose(
                         now -> {
                             int nodeId = ClusterAdminService.resolveNodeId(now.names(), node);
-                            if (cancel) {
-                                return cluster.replace(nodeId, 0, false)
-                                        .thenApply(member -> Map.of("node", nodeId));
-                            }
+
                             NodeReplacementPlan plan =
                                     NodeReplacementPlan.of(
                                             now,
@@ -92,7 +87,18 @@ final class NodeReplacementHandler {
                                                 + " Pass --lose-data to accept the loss.");
                             }
                             return cluster.replace(nodeId, plan.minRemainingNodes(), allowDataLoss)
-                                    .thenApply(member -> fields(now, nodeId, plan));
+                                    .thenApply(member -> toJson(now, nodeId, plan));
+                        });
+    }
+
+    CompletionStage<NodeNumberJson> cancel(String node) {
+        return collector
+                .collect()
+                .thenCompose(
+                        now -> {
+                            int nodeId = ClusterAdminService.resolveNodeId(now.names(), node);
+                            return cluster.replace(nodeId, 0, false)
+                                    .thenApply(member -> new NodeNumberJson(nodeId));
                         });
     }
 }

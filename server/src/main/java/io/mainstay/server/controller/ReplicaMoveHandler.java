@@ -1,5 +1,9 @@
 package io.mainstay.server.controller;
 
+import io.mainstay.head.base.status.NodeCapacityJson;
+import io.mainstay.head.base.status.NodeNumberJson;
+import io.mainstay.head.base.status.ReplicaMoveJson;
+import io.mainstay.head.base.status.ReplicaPlanJson;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.server.health.ClusterStatusCollector;
@@ -8,9 +12,7 @@ import io.mainstay.server.health.NodeCapacity;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /// Handles operator requests to move data replicas from one node to another. *Data replicas* are a
@@ -30,8 +32,8 @@ final class ReplicaMoveHandler {
         return cluster.members().byNode().values();
     }
 
-    CompletionStage<Map<String, Object>> plan(String from, String to) {
-        return collector.collect().thenApply(now -> fields(now, plan(now, from, to)));
+    CompletionStage<ReplicaPlanJson> plan(String from, String to) {
+        return collector.collect().thenApply(now -> toJson(now, plan(now, from, to)));
     }
 
     private ReplicaMovePlan plan(ClusterStatusSnapshot now, String from, String to) {
@@ -48,38 +50,34 @@ final class ReplicaMoveHandler {
                         ClusterAdminService.resolveNodeId(now.names(), to));
     }
 
-    private Map<String, Object> fields(ClusterStatusSnapshot now, ReplicaMovePlan plan) {
-        List<Object> moves = new ArrayList<>();
+    private static ReplicaPlanJson toJson(ClusterStatusSnapshot now, ReplicaMovePlan plan) {
+        List<ReplicaMoveJson> moves = new ArrayList<>();
         for (ReplicaMovePlan.Move move : plan.moves()) {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("from", move.from());
-            fields.put("fromName", now.name(move.from()));
-            fields.put("to", move.to());
-            fields.put("toName", now.name(move.to()));
-            fields.put("why", move.reason());
-            fields.put("steps", move.steps(now));
-            moves.add(fields);
+            moves.add(
+                    new ReplicaMoveJson(
+                            move.from(),
+                            now.name(move.from()),
+                            move.to(),
+                            now.name(move.to()),
+                            move.reason(),
+                            move.steps(now)));
         }
-        List<Object> nodes = new ArrayList<>();
+        List<NodeCapacityJson> nodes = new ArrayList<>();
         for (int node : now.reports().keySet()) {
             NodeCapacity capacity = now.capacity(node);
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("node", node);
-            fields.put("name", now.names().getOrDefault(node, ""));
-            fields.put("copies", now.hasDataReplicas(node));
-            fields.put("freeBytes", capacity.freeBytes());
-            fields.put("journalBytes", capacity.journalBytes());
-            fields.put("busyPercent", capacity.busyPercent());
-            nodes.add(fields);
+            nodes.add(
+                    new NodeCapacityJson(
+                            node,
+                            now.names().getOrDefault(node, ""),
+                            now.hasDataReplicas(node),
+                            capacity.freeBytes(),
+                            capacity.journalBytes(),
+                            capacity.busyPercent()));
         }
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("objection", plan.problem());
-        fields.put("moves", moves);
-        fields.put("nodes", nodes);
-        return fields;
+        return new ReplicaPlanJson(plan.problem(), moves, nodes);
     }
 
-    CompletionStage<Map<String, Object>> move(String from, String to) {
+    CompletionStage<ReplicaPlanJson> move(String from, String to) {
         return collector
                 .collect()
                 .thenCompose(
@@ -101,13 +99,13 @@ final class ReplicaMoveHandler {
                                                     cluster.setReplicaPreference(
                                                             move.to(),
                                                             ClusterMember.ReplicaPreference.WANTED))
-                                    .thenApply(target -> fields(now, plan));
+                                    .thenApply(target -> toJson(now, plan));
                         });
     }
 
     /// Cancels a move: the replicas stay on the source, and the target releases what it has
     /// acquired.
-    CompletionStage<Map<String, Object>> cancel(String from) {
+    CompletionStage<NodeNumberJson> cancel(String from) {
         return collector
                 .collect()
                 .thenCompose(
@@ -135,7 +133,7 @@ final class ReplicaMoveHandler {
                                                                     progress.to(),
                                                                     ClusterMember.ReplicaPreference
                                                                             .ELSEWHERE)))
-                                    .thenApply(after -> Map.of("node", nodeId));
+                                    .thenApply(after -> new NodeNumberJson(nodeId));
                         });
     }
 }

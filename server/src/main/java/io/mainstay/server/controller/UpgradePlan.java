@@ -1,11 +1,11 @@
 package io.mainstay.server.controller;
 
+import io.mainstay.head.base.status.UpgradeJson;
 import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.cluster.ClusterMembers;
 import io.mainstay.kernel.cluster.Placement;
 import io.mainstay.kernel.group.FormatLevel;
 
-import java.util.Map;
 import java.util.stream.Collectors;
 
 /// Decides whether a rolling upgrade can be finalized by raising the format level, the newest
@@ -39,13 +39,10 @@ record UpgradePlan(int from, int to, String problem) {
         return "%s (release %s)".formatted(member.name(), member.release());
     }
 
-    Map<String, Object> fields() {
-        return Map.of(
-                "from",
+    UpgradeJson toJson() {
+        return new UpgradeJson(
                 from,
-                "to",
                 to,
-                "sentence",
                 from == to
                         ? "All nodes write format %d, the newest that they support.".formatted(from)
                         : "The nodes write format %d and will write format %d. After that, no node can be downgraded to the previous release."

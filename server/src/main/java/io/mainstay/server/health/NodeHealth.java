@@ -1,5 +1,7 @@
 package io.mainstay.server.health;
 
+import io.mainstay.head.base.status.HealthJson;
+import io.mainstay.head.base.status.ProblemJson;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.cluster.Impairment;
@@ -16,9 +18,7 @@ import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -50,7 +50,7 @@ public record NodeHealth(
         @Nullable Instant certificateExpiry,
         Clock clock) {
 
-    /// The codes of the problems that can persist and have their own alert. See [Problem#code].
+    /// The codes of the problems that can persist and have their own alert. See [ProblemJson#code].
     static final List<String> ALERTED_CODES =
             List.of(
                     "node-away",
@@ -64,28 +64,19 @@ public record NodeHealth(
     /// A certificate that expires within this time is reported as a problem.
     static final Duration CERTIFICATE_WARNING = Duration.ofDays(14);
 
-    /// @param code a stable, machine-readable identifier
-    /// @param problem a message that says what is wrong and why
-    /// @param advice a message that says what to do
-    record Problem(String code, String problem, String advice) {}
-
-    public Map<String, Object> report() {
-        List<Problem> problems = problems();
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put(
-                "state",
-                ready.getAsBoolean() ? problems.isEmpty() ? "HEALTHY" : "DEGRADED" : "NOT_SERVING");
-        fields.put("problems", problems);
-        fields.put("notes", notes.get());
-        return fields;
+    public HealthJson report() {
+        List<ProblemJson> problems = problems();
+        String serving = problems.isEmpty() ? "HEALTHY" : "DEGRADED";
+        return new HealthJson(
+                ready.getAsBoolean() ? serving : "NOT_SERVING", problems, notes.get());
     }
 
     boolean hasProblem(String code) {
         return problems().stream().anyMatch(problem -> problem.code().equals(code));
     }
 
-    List<Problem> problems() {
-        List<Problem> problems = new ArrayList<>();
+    List<ProblemJson> problems() {
+        List<ProblemJson> problems = new ArrayList<>();
         checkJournal(problems);
         checkGroups(problems);
         checkNodes(problems);
@@ -100,17 +91,17 @@ public record NodeHealth(
         return problems;
     }
 
-    private void checkJournal(List<Problem> problems) {
+    private void checkJournal(List<ProblemJson> problems) {
         if (journal.hasFailed()) {
             problems.add(
-                    new Problem(
+                    new ProblemJson(
                             "journal-failed",
                             "The journal accepts no writes: the disk reported an error, so nothing is acknowledged",
                             "Find the disk error in the node's log and the system log, repair or replace the disk, and restart the node."));
         }
     }
 
-    private void checkGroups(List<Problem> problems) {
+    private void checkGroups(List<ProblemJson> problems) {
         boolean halted = false;
         List<RaftGroup> permanent = new ArrayList<>();
         List<RaftGroup> recovering = new ArrayList<>();
@@ -135,18 +126,19 @@ public record NodeHealth(
         }
         if (halted) {
             problems.add(
-                    new Problem(
+                    new ProblemJson(
                             "no-majority",
                             "Too many nodes are unreachable: registry reads and heartbeats still work, but no changes are accepted",
                             "Start the nodes that are down. The cluster resumes automatically once a majority is up."));
         }
     }
 
-    private static void groupsDown(List<RaftGroup> groups, String advice, List<Problem> problems) {
+    private static void groupsDown(
+            List<RaftGroup> groups, String advice, List<ProblemJson> problems) {
         if (!groups.isEmpty()) {
             RaftGroup first = groups.getFirst();
             String problem = groupsDown(first.name(), first.status().role(), groups.size() - 1);
-            problems.add(new Problem("raft-group-down", problem, advice));
+            problems.add(new ProblemJson("raft-group-down", problem, advice));
         }
     }
 
@@ -170,11 +162,11 @@ public record NodeHealth(
         return reachable <= voters.size() / 2;
     }
 
-    private void checkNodes(List<Problem> problems) {
+    private void checkNodes(List<ProblemJson> problems) {
         for (ClusterMember member : cluster.members().byNode().values()) {
             if (member.node() != groups.nodeId() && !cluster.isReachable(member.node())) {
                 problems.add(
-                        new Problem(
+                        new ProblemJson(
                                 "node-away",
                                 "Node %s is unreachable at %s: queues whose only replica is on it are unavailable"
                                         .formatted(
@@ -189,28 +181,28 @@ public record NodeHealth(
         }
     }
 
-    private void checkClocks(List<Problem> problems) {
+    private void checkClocks(List<ProblemJson> problems) {
         String skew = clocks.get();
         if (!skew.isEmpty()) {
             problems.add(
-                    new Problem(
+                    new ProblemJson(
                             "clocks-differ",
                             withoutFinalPeriod(skew),
                             "Synchronize the clocks with NTP; no restart is needed. Until then TTLs, delays and timeouts may fire early or late."));
         }
     }
 
-    private void checkResources(List<Problem> problems) {
+    private void checkResources(List<ProblemJson> problems) {
         if (alarm.isDiskLow()) {
             problems.add(
-                    new Problem(
+                    new ProblemJson(
                             "disk-low",
                             "Free disk space is below the watermark, so publishers are blocked and changes are rejected",
                             "Free space on the disk of the data directory, or let consumers drain their queues: 'mainstay queue list --sort bytes' shows the largest."));
         }
         if (alarm.memory().isLow()) {
             problems.add(
-                    new Problem(
+                    new ProblemJson(
                             "memory-low",
                             "Memory is low, so publishers are blocked: "
                                     + alarm.memory().describe(),
@@ -219,7 +211,7 @@ public record NodeHealth(
     }
 
     /// Skips this node's own disk and memory, which are reported as separate problems.
-    private void checkImpairedNodes(List<Problem> problems) {
+    private void checkImpairedNodes(List<ProblemJson> problems) {
         vitals.impairedNodes()
                 .forEach(
                         (node, impairments) -> {
@@ -231,15 +223,15 @@ public record NodeHealth(
                         });
         if (groups.isQuorumDiskLow()) {
             problems.add(
-                    new Problem(
+                    new ProblemJson(
                             "quorum-disk-low",
                             "A majority of replicas is low on disk, so publishers are blocked and changes are rejected on all nodes",
                             "Free disk space on those nodes, or let consumers drain their queues."));
         }
     }
 
-    private Problem impaired(int node, Set<Impairment> impairments) {
-        return new Problem(
+    private ProblemJson impaired(int node, Set<Impairment> impairments) {
+        return new ProblemJson(
                 "node-impaired",
                 "Node %s is %s, so it leads no raft group that a healthier node can lead"
                         .formatted(cluster.displayName(node), Impairment.describe(impairments)),
@@ -248,17 +240,17 @@ public record NodeHealth(
                         : "Run 'mainstay status' against that node for details. It leads again once its alarm has cleared.");
     }
 
-    private void checkPausedCalls(List<Problem> problems) {
+    private void checkPausedCalls(List<ProblemJson> problems) {
         if (callsPaused) {
             problems.add(
-                    new Problem(
+                    new ProblemJson(
                             "outgoing-calls-paused",
                             "Outgoing calls are paused: no transaction advances and no job runs",
                             "Restart the node without --pause-outgoing-calls when it may call your services."));
         }
     }
 
-    private void checkProtection(List<Problem> problems) {
+    private void checkProtection(List<ProblemJson> problems) {
         var view = registry.protection();
         Scope tripped =
                 view.global().tripped()
@@ -266,7 +258,7 @@ public record NodeHealth(
                         : view.services().stream().filter(Scope::tripped).findFirst().orElse(null);
         if (tripped != null) {
             problems.add(
-                    new Problem(
+                    new ProblemJson(
                             "evictions-held",
                             withoutFinalPeriod(tripped.explanation()),
                             "If the network between the instances and this node is broken, repair it; if they are really down, run 'mainstay registry release' to evict them."));
@@ -278,14 +270,14 @@ public record NodeHealth(
         return message.endsWith(".") ? message.substring(0, message.length() - 1) : message;
     }
 
-    private void checkCertificate(List<Problem> problems) {
+    private void checkCertificate(List<ProblemJson> problems) {
         if (certificateExpiry == null) {
             return;
         }
         long remainingMs = certificateExpiry.toEpochMilli() - clock.wallMs();
         if (remainingMs < CERTIFICATE_WARNING.toMillis()) {
             problems.add(
-                    new Problem(
+                    new ProblemJson(
                             "certificate-ends",
                             remainingMs < 0
                                     ? "The node's certificate has expired, so clients reject it"
@@ -295,11 +287,11 @@ public record NodeHealth(
         }
     }
 
-    private void checkBackups(List<Problem> problems) {
+    private void checkBackups(List<ProblemJson> problems) {
         String failure = backupFailure.get();
         if (!failure.isEmpty()) {
             problems.add(
-                    new Problem(
+                    new ProblemJson(
                             "backup-failed",
                             "The scheduled backup failed: " + failure,
                             "It is retried every ten minutes. Check that the directory in 'backup.folder' is writable by the node and has enough free space."));
@@ -307,13 +299,13 @@ public record NodeHealth(
     }
 
     /// The peer certificate renews automatically, so it is close to expiry only if renewal fails.
-    private void checkPeerCertificate(List<Problem> problems) {
+    private void checkPeerCertificate(List<ProblemJson> problems) {
         Instant expiry = cluster.certificateExpiry();
         if (expiry != null
                 && expiry.isBefore(
                         Instant.ofEpochMilli(clock.wallMs()).plus(CERTIFICATE_WARNING))) {
             problems.add(
-                    new Problem(
+                    new ProblemJson(
                             "link-certificate-ends",
                             "This node's peer certificate expires on %s and could not be renewed; after that, the other nodes will reject this node"
                                     .formatted(expiry),

@@ -1,12 +1,18 @@
 package io.mainstay.server.health;
 
 import io.mainstay.cli.BuildInfo;
+import io.mainstay.head.base.status.HealthJson;
+import io.mainstay.head.base.status.JournalJson;
+import io.mainstay.head.base.status.MemoryJson;
+import io.mainstay.head.base.status.NodeSummaryJson;
+import io.mainstay.head.base.status.RaftGroupJson;
 import io.mainstay.kernel.domain.Domain;
+import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.journal.Journal;
+import io.mainstay.kernel.journal.JournalStats;
 import io.mainstay.platform.Clock;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +28,7 @@ public final class NodeOverview {
     private final Journal journal;
     private final List<Domain> domains;
     private final Supplier<Map<String, String>> addresses;
-    private final Supplier<Map<String, Object>> health;
+    private final Supplier<HealthJson> health;
     private final LongSupplier liveBytes;
     private final Clock clock;
     private final long startedNanos;
@@ -37,7 +43,7 @@ public final class NodeOverview {
             Journal journal,
             List<Domain> domains,
             Supplier<Map<String, String>> addresses,
-            Supplier<Map<String, Object>> health,
+            Supplier<HealthJson> health,
             LongSupplier liveBytes,
             Clock clock) {
         this.nodeId = nodeId;
@@ -56,34 +62,64 @@ public final class NodeOverview {
         return addresses.get();
     }
 
-    Map<String, Object> report() {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("node", nodeId);
-        fields.put("version", build.version());
-        fields.put("commit", build.commit());
-        fields.put("uptimeMs", (clock.nanoTime() - startedNanos) / 1_000_000);
-        fields.put("addresses", addresses.get());
-        fields.put("health", health.get());
+    NodeSummaryJson summary() {
         Runtime runtime = Runtime.getRuntime();
-        fields.put(
-                "memory",
-                Map.of(
-                        "neededBytes",
+        return new NodeSummaryJson(
+                nodeId,
+                build.version(),
+                build.commit(),
+                (clock.nanoTime() - startedNanos) / 1_000_000,
+                addresses.get(),
+                health.get(),
+                new MemoryJson(
                         liveBytes.getAsLong(),
-                        "heapUsedBytes",
                         runtime.totalMemory() - runtime.freeMemory(),
-                        "heapMaxBytes",
-                        runtime.maxMemory()));
-        fields.put("journal", journal.stats());
-        List<Object> states = new ArrayList<>();
-        groups.hosted().forEach(group -> states.add(group.status()));
-        fields.put("groups", states);
+                        runtime.maxMemory()),
+                toJson(journal.stats()),
+                groups.hosted().stream().map(group -> toJson(group.status())).toList());
+    }
+
+    private static JournalJson toJson(JournalStats stats) {
+        return new JournalJson(
+                stats.end(),
+                stats.synced(),
+                stats.segments(),
+                stats.spareSegments(),
+                stats.segmentBytes(),
+                stats.records(),
+                stats.syncs(),
+                stats.syncNanos(),
+                stats.bytesCutAtStart(),
+                stats.full(),
+                stats.failed());
+    }
+
+    private static RaftGroupJson toJson(RaftGroup.GroupStatus status) {
+        return new RaftGroupJson(
+                status.id(),
+                status.name(),
+                status.role().name(),
+                status.term(),
+                status.leader(),
+                status.voters(),
+                status.appliedOffset(),
+                status.highWatermark(),
+                status.endOffset(),
+                status.snapshotOffset(),
+                status.logStartOffset(),
+                status.bytesUnderWay(),
+                status.rebuilds(),
+                status.appendedBytes());
+    }
+
+    Map<String, Map<String, Object>> domainStats() {
+        Map<String, Map<String, Object>> byDomain = new LinkedHashMap<>();
         for (Domain domain : domains) {
-            Map<String, Object> domainOverview = domain.overview();
-            if (!domainOverview.isEmpty()) {
-                fields.put(domain.name(), domainOverview);
+            Map<String, Object> stats = domain.overview();
+            if (!stats.isEmpty()) {
+                byDomain.put(domain.name(), stats);
             }
         }
-        return fields;
+        return byDomain;
     }
 }

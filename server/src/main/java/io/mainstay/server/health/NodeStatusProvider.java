@@ -2,6 +2,8 @@ package io.mainstay.server.health;
 
 import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.base.ProcessStats;
+import io.mainstay.head.base.status.HistoryJson;
+import io.mainstay.head.base.status.NodeSummaryJson;
 import io.mainstay.kernel.cluster.Impairment;
 import io.mainstay.kernel.cluster.VitalsMonitor;
 import io.mainstay.server.history.NodeHistory;
@@ -32,8 +34,13 @@ public record NodeStatusProvider(
         implements NodeStatus {
 
     @Override
-    public Map<String, Object> overview() {
-        return nodeOverview.report();
+    public NodeSummaryJson summary() {
+        return nodeOverview.summary();
+    }
+
+    @Override
+    public Map<String, Map<String, Object>> domainStats() {
+        return nodeOverview.domainStats();
     }
 
     @Override
@@ -42,7 +49,7 @@ public record NodeStatusProvider(
     }
 
     @Override
-    public Map<String, Object> history(long lastMs, long stepMs) {
+    public HistoryJson history(long lastMs, long stepMs) {
         return nodeHistory.query(lastMs, stepMs);
     }
 

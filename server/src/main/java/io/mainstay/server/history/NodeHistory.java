@@ -1,8 +1,11 @@
 package io.mainstay.server.history;
 
+import io.mainstay.head.base.status.HistoryEventJson;
+import io.mainstay.head.base.status.HistoryJson;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Disk;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -139,34 +142,39 @@ public final class NodeHistory implements AutoCloseable {
     ///
     /// @param lastMs the length of the time range, up to [#DAY_MS]
     /// @param stepMs [#STEP_MS], which is retained for an hour, or [#LONG_STEP_MS]
-    public synchronized Map<String, Object> query(long lastMs, long stepMs) {
+    public synchronized HistoryJson query(long lastMs, long stepMs) {
         long now = clock.wallMs();
         SampleRing ring = stepMs == STEP_MS ? hour : day;
         List<SampleRing.Sample> samples = ring.between(now - lastMs, now);
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("nowMs", now);
-        fields.put("stepMs", stepMs);
-        fields.put("atMs", samples.stream().map(SampleRing.Sample::atMs).toList());
-        Map<String, Object> columns = new LinkedHashMap<>();
+        Map<String, List<@Nullable Number>> columns = new LinkedHashMap<>();
         for (HistorySeries series : ALL) {
-            List<Object> column = new ArrayList<>();
+            List<@Nullable Number> column = new ArrayList<>();
             for (SampleRing.Sample sample : samples) {
                 column.add(toJsonNumber(sample.values()[series.ordinal()]));
             }
             columns.put(series.externalName(), column);
         }
-        fields.put("series", columns);
-        fields.put("events", events.since(now - lastMs));
-        return fields;
+        List<HistoryEventJson> recent =
+                events.since(now - lastMs).stream()
+                        .map(
+                                event ->
+                                        new HistoryEventJson(
+                                                event.atMs(), event.kind().name(), event.text()))
+                        .toList();
+        return new HistoryJson(
+                now,
+                stepMs,
+                samples.stream().map(SampleRing.Sample::atMs).toList(),
+                columns,
+                recent);
     }
 
     /// Returns whole numbers as integers and rounds others to three decimals; `null` if unknown.
-    @SuppressWarnings("NullAway") // a list in JSON may hold null
-    private static Object toJsonNumber(double value) {
+    private static @Nullable Number toJsonNumber(double value) {
         if (!Double.isFinite(value)) {
             return null;
         }
-        return value == Math.rint(value) ? (Object) (long) value : Math.round(value * 1e3) / 1e3;
+        return value == Math.rint(value) ? (Number) (long) value : Math.round(value * 1e3) / 1e3;
     }
 
     @Override

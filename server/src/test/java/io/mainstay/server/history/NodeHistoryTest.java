@@ -2,6 +2,8 @@ package io.mainstay.server.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.head.base.status.HistoryEventJson;
+import io.mainstay.head.base.status.HistoryJson;
 import io.mainstay.platform.sim.SimClock;
 import io.mainstay.platform.sim.SimDisk;
 
@@ -14,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 
 /// Tests the retention, the resolution and the crash recovery of the node's history.
 class NodeHistoryTest {
@@ -37,18 +38,16 @@ class NodeHistoryTest {
         }
     }
 
-    private static List<Object> column(Map<String, Object> response, HistorySeries series) {
-        Map<?, ?> columns = (Map<?, ?>) response.get("series");
-        return new ArrayList<>((List<?>) columns.get(series.externalName()));
+    private static List<Object> column(HistoryJson response, HistorySeries series) {
+        return new ArrayList<>(response.series().get(series.externalName()));
     }
 
-    private static List<?> times(Map<String, Object> response) {
-        return (List<?>) response.get("atMs");
+    private static List<?> times(HistoryJson response) {
+        return response.atMs();
     }
 
-    private static List<String> texts(Map<String, Object> response) {
-        return ((List<?>) response.get("events"))
-                .stream().map(event -> ((HistoryEvent) event).text()).toList();
+    private static List<String> texts(HistoryJson response) {
+        return response.events().stream().map(HistoryEventJson::text).toList();
     }
 
     @Test
@@ -56,13 +55,13 @@ class NodeHistoryTest {
         NodeHistory history = NodeHistory.open(disk, clock);
         advance(history, 6, 7);
         advance(history, 6, 3);
-        Map<String, Object> minutes = history.query(HOUR, NodeHistory.LONG_STEP_MS);
+        HistoryJson minutes = history.query(HOUR, NodeHistory.LONG_STEP_MS);
         assertThat(times(minutes)).isEqualTo(List.of(NOON));
         assertThat(column(minutes, HistorySeries.READY)).isEqualTo(List.of(7L));
         assertThat(column(minutes, HistorySeries.PUBLISHED)).isEqualTo(List.of(15L));
         assertThat(column(minutes, HistorySeries.DISK_FREE)).isEqualTo(List.of(995L));
         assertThat(column(minutes, HistorySeries.SYNC)).containsExactly((Object) null);
-        Map<String, Object> steps = history.query(10_000, NodeHistory.STEP_MS);
+        HistoryJson steps = history.query(10_000, NodeHistory.STEP_MS);
         assertThat(times(steps)).isEqualTo(List.of(NOON + 50_000, NOON + 55_000));
     }
 
@@ -77,7 +76,7 @@ class NodeHistoryTest {
 
         NodeHistory next = NodeHistory.open(disk, clock);
         next.recordStart("2");
-        Map<String, Object> response = next.query(HOUR, NodeHistory.STEP_MS);
+        HistoryJson response = next.query(HOUR, NodeHistory.STEP_MS);
         assertThat(column(response, HistorySeries.READY)).hasSize(30).containsOnly(5L);
         assertThat(texts(response))
                 .containsExactly(
@@ -166,7 +165,7 @@ class NodeHistoryTest {
         clock.advance(Duration.ofSeconds(10));
         for (int open = 0; open < 2; open++) {
             NodeHistory history = NodeHistory.open(disk, clock);
-            Map<String, Object> response = history.query(HOUR, NodeHistory.STEP_MS);
+            HistoryJson response = history.query(HOUR, NodeHistory.STEP_MS);
             assertThat(column(response, HistorySeries.READY)).isEqualTo(List.of(42L));
             assertThat(column(response, HistorySeries.QUEUES)).containsExactly((Object) null);
             history.close();

@@ -1,5 +1,8 @@
 package io.mainstay.head.base;
 
+import io.mainstay.head.base.status.HistoryJson;
+import io.mainstay.head.base.status.NodeSummaryJson;
+
 import org.jspecify.annotations.Nullable;
 
 import java.time.Instant;
@@ -9,17 +12,20 @@ import java.util.Map;
 /// The status and metrics of the node, for heads that report them. Thread-safe; no call blocks.
 public interface NodeStatus {
 
-    /// Returns named stats, computed on each call: strings, numbers, and maps and lists of them.
-    Map<String, Object> overview();
+    NodeSummaryJson summary();
+
+    /// Returns the stats of each domain, by its name, computed on each call: strings, numbers, and
+    /// maps of them.
+    Map<String, Map<String, Object>> domainStats();
 
     /// Returns the URL of each listener, by name.
     Map<String, String> addresses();
 
-    /// Returns recorded time series and events by name.
+    /// Returns recorded time series and events.
     ///
     /// @param lastMs the time range up to now, at most a day
     /// @param stepMs the resolution: 5,000 for the last hour, 60,000 for the day
-    Map<String, Object> history(long lastMs, long stepMs);
+    HistoryJson history(long lastMs, long stepMs);
 
     /// Returns whether the node serves clients: all raft groups have a leader and the journal
     /// accepts writes.

@@ -181,7 +181,10 @@ final class AdminCalls implements Handler<HttpServerRequest> {
             invoke(
                     route,
                     new AdminRequest(
-                            request, principal, pathParams == null ? List.of() : pathParams));
+                            request,
+                            principal,
+                            pathParams == null ? List.of() : pathParams,
+                            route.response()));
         }
     }
 

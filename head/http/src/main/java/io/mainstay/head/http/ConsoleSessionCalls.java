@@ -10,12 +10,11 @@ import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.head.web.RemoteAddresses;
 import io.vertx.core.http.HttpMethod;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /// `/api/v1/session`: signs a browser in and out. It gets a session cookie, because a browser has
 /// no safe place to store a password.
@@ -38,25 +37,30 @@ final class ConsoleSessionCalls {
 
     List<AdminRoute> routes() {
         return List.of(
-                new AdminRoute(HttpMethod.GET, PATH, AdminPermission.READ, this::show),
-                new AdminRoute(HttpMethod.POST, PATH, AdminPermission.OPEN, this::signIn),
-                new AdminRoute(HttpMethod.DELETE, PATH, AdminPermission.OPEN, this::signOut));
+                new AdminRoute(
+                        HttpMethod.GET,
+                        PATH,
+                        AdminPermission.READ,
+                        ResponseType.of(SessionJson.class),
+                        this::show),
+                new AdminRoute(
+                        HttpMethod.POST,
+                        PATH,
+                        AdminPermission.OPEN,
+                        ResponseType.of(SessionJson.class),
+                        this::signIn),
+                new AdminRoute(
+                        HttpMethod.DELETE,
+                        PATH,
+                        AdminPermission.OPEN,
+                        ResponseType.of(SignedOutJson.class),
+                        this::signOut));
     }
 
     private void show(AdminRequest request) {
         ClientPrincipal principal = request.principal();
         boolean signedIn = sessions.principal(request.http()) != null;
         request.respond(200, toJson(principal, signedIn));
-    }
-
-    private Map<String, Object> toJson(ClientPrincipal principal, boolean signedIn) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("user", principal.name());
-        fields.put("role", principal.role().name());
-        fields.put("namespaces", principal.namespaces());
-        fields.put("users", access.isAuthRequired());
-        fields.put("session", signedIn);
-        return fields;
     }
 
     private void signIn(AdminRequest request) {
@@ -131,6 +135,15 @@ final class ConsoleSessionCalls {
 
     private void signOut(AdminRequest request) {
         sessions.signOut(request.http());
-        request.respond(200, Map.of("session", false));
+        request.respond(200, new SignedOutJson(false));
+    }
+
+    private SessionJson toJson(ClientPrincipal principal, boolean signedIn) {
+        return new SessionJson(
+                principal.name(),
+                principal.role(),
+                principal.namespaces(),
+                access.isAuthRequired(),
+                signedIn);
     }
 }

@@ -151,14 +151,7 @@ paths:
       responses:
         "200":
           description: The new state of these ports, and the revision of the user table.
-          content:
-            application/json:
-              schema:
-                type: object
-                properties:
-                  closed: { type: array, items: { $ref: "#/components/schemas/Port" } }
-                  open: { type: array, items: { $ref: "#/components/schemas/Port" } }
-                  revision: { type: integer }
+          content: { application/json: { schema: { $ref: "#/components/schemas/ChangedPorts" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -195,14 +188,7 @@ paths:
       responses:
         "200":
           description: The values for `mainstay start --join ADDRESS --token TOKEN` on the new machine. The token is returned only once.
-          content:
-            application/json:
-              schema:
-                type: object
-                properties:
-                  address: { type: string }
-                  token: { type: string }
-                  note: { type: string, description: Further steps that the operator must take. }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Invitation" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -225,14 +211,7 @@ paths:
       responses:
         "200":
           description: The previous and the new format level.
-          content:
-            application/json:
-              schema:
-                type: object
-                properties:
-                  from: { type: integer }
-                  to: { type: integer }
-                  sentence: { type: string }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Upgrade" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -246,7 +225,7 @@ paths:
       responses:
         "200":
           description: The CA was replaced.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Empty" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "409": { $ref: "#/components/responses/Conflict" }
@@ -266,7 +245,7 @@ paths:
       responses:
         "200":
           description: The removed node.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/RemovedNode" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
@@ -344,7 +323,7 @@ paths:
       responses:
         "200":
           description: The node number.
-          content: { application/json: { schema: { type: object, properties: { node: { type: integer } } } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/NodeNumber" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
@@ -407,7 +386,7 @@ paths:
       responses:
         "200":
           description: The node number.
-          content: { application/json: { schema: { type: object, properties: { node: { type: integer } } } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/NodeNumber" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
@@ -432,29 +411,7 @@ paths:
       responses:
         "200":
           description: The leadership transfers. The nodes perform them one group at a time, within seconds.
-          content:
-            application/json:
-              schema:
-                type: object
-                properties:
-                  moves:
-                    type: array
-                    items:
-                      type: object
-                      properties:
-                        group: { type: string }
-                        from: { type: string }
-                        to: { type: string }
-                        percent: { type: integer, description: The group's share of the total load. }
-                  nodes:
-                    type: array
-                    items:
-                      type: object
-                      properties:
-                        node: { type: integer }
-                        name: { type: string }
-                        percentBefore: { type: integer }
-                        percentAfter: { type: integer }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Rebalance" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -470,16 +427,7 @@ paths:
       responses:
         "200":
           description: The plan.
-          content:
-            application/json:
-              schema:
-                type: object
-                properties:
-                  node: { type: integer }
-                  name: { type: string }
-                  objection: { type: string, description: Why the operation is not possible; empty if it is possible. }
-                  losesData: { type: boolean, description: Whether the node holds the only replica of some data. }
-                  steps: { type: array, items: { type: string } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Removal" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
@@ -494,13 +442,7 @@ paths:
       responses:
         "200":
           description: The result and its reason.
-          content:
-            application/json:
-              schema:
-                type: object
-                properties:
-                  mayStop: { type: boolean }
-                  sentence: { type: string }
+          content: { application/json: { schema: { $ref: "#/components/schemas/MayStop" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
@@ -550,23 +492,29 @@ paths:
       responses:
         "200":
           description: The caller has no session now.
-          content: { application/json: { schema: { type: object, properties: { session: { const: false } } } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/SignedOut" } } }
         "403": { $ref: "#/components/responses/Forbidden" }
   /api/v1/users:
     get:
       tags: [users]
       operationId: users
       summary: Lists all users, sorted by name and without secrets. Requires the ADMIN role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
       responses:
         "200":
           description: The users.
           content:
             application/json:
               schema:
-                type: object
-                required: [items]
-                properties:
-                  items: { type: array, items: { $ref: "#/components/schemas/User" } }
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/User" } } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
   /api/v1/users/{user}:
@@ -607,22 +555,10 @@ paths:
       responses:
         "200":
           description: The change is durable.
-          content: { application/json: { schema: { $ref: "#/components/schemas/Changed" } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/ChangedUser" } } }
         "201":
           description: Created. The change is durable.
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [name, role, namespaces, first, revision]
-                properties:
-                  name: { type: string }
-                  role: { $ref: "#/components/schemas/Role" }
-                  namespaces: { $ref: "#/components/schemas/Namespaces" }
-                  first: { type: boolean, description: Whether this is the first user. }
-                  closed: { type: array, items: { $ref: "#/components/schemas/Port" }, description: The ports that require credentials from now on because this user was created. }
-                  password: { type: string, description: Present only if the node generated the password. }
-                  revision: { type: integer }
+          content: { application/json: { schema: { $ref: "#/components/schemas/CreatedUser" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -664,15 +600,7 @@ paths:
       responses:
         "200":
           description: The change is durable.
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [name, revision]
-                properties:
-                  name: { type: string }
-                  password: { type: string, description: Present only if the node generated the password. }
-                  revision: { type: integer }
+          content: { application/json: { schema: { $ref: "#/components/schemas/ChangedUser" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -695,16 +623,7 @@ paths:
       responses:
         "200":
           description: Created. The change is durable.
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [user, label, token, revision]
-                properties:
-                  user: { type: string }
-                  label: { type: string }
-                  token: { type: string }
-                  revision: { type: integer }
+          content: { application/json: { schema: { $ref: "#/components/schemas/CreatedToken" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -732,16 +651,22 @@ paths:
       summary: Lists the namespaces that the caller can access. Requires the VIEWER role.
       description: |
         A user who is bound to namespaces gets those. Any other caller gets `default` and every namespace that contains services.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
       responses:
         "200":
           description: The namespaces, sorted by name.
           content:
             application/json:
               schema:
-                type: object
-                required: [items]
-                properties:
-                  items: { type: array, items: { $ref: "#/components/schemas/Namespace" } }
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Namespace" } } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
   /api/v1/registry/services:
@@ -751,16 +676,22 @@ paths:
       tags: [registry]
       operationId: services
       summary: Lists the services of a namespace. Requires the VIEWER role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
       responses:
         "200":
           description: The services, sorted by name.
           content:
             application/json:
               schema:
-                type: object
-                required: [items]
-                properties:
-                  items: { type: array, items: { $ref: "#/components/schemas/Service" } }
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Service" } } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
   /api/v1/registry/services/{service}:
@@ -771,16 +702,22 @@ paths:
       tags: [registry]
       operationId: service
       summary: Lists the instances of a service, with their leases. Requires the VIEWER role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
       responses:
         "200":
           description: The instances, sorted by id.
           content:
             application/json:
               schema:
-                type: object
-                required: [items]
-                properties:
-                  items: { type: array, items: { $ref: "#/components/schemas/Instance" } }
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Instance" } } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
@@ -793,7 +730,7 @@ paths:
       summary: Streams registry changes as server-sent events until the client disconnects. At most 256 streams can be open. Requires the VIEWER role.
       responses:
         "200":
-          description: One `change` event per change. Its data contains `kind`, `sequence`, `atMs` and `instance`.
+          description: One `change` event per change. Its data is JSON with the schema `RegistryChange`.
           content: { text/event-stream: { schema: { type: string } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -807,23 +744,22 @@ paths:
         schema: { type: string, maxLength: 256 }
       - name: limit
         in: query
+        description: Maximum number of subscribers. Cannot be combined with `page`.
         schema: { type: integer, minimum: 1, maximum: 1000, default: 100 }
     get:
       tags: [registry]
       operationId: subscribers
       summary: Lists the subscribers of the streaming protocol, those with the longest lag first. Requires the VIEWER role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
       responses:
         "200":
           description: The first `limit` subscribers, and the totals.
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [subscriptions, behind, items]
-                properties:
-                  subscriptions: { type: integer, description: "Total number of subscriptions, including those beyond `limit`." }
-                  behind: { type: integer, description: "Number of lagging subscriptions, including those beyond `limit`." }
-                  items: { type: array, items: { $ref: "#/components/schemas/Subscriber" } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Subscribers" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -835,7 +771,7 @@ paths:
       responses:
         "200":
           description: Whether protection is enabled, the state of the global rule, and the services whose own rule has suspended evictions.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Protection" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
     put:
@@ -1009,10 +945,21 @@ paths:
       tags: [transactions]
       operationId: jobs
       summary: Lists the jobs, which are scheduled calls to services. Requires the VIEWER role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
       responses:
         "200":
           description: The jobs as `items`, each with the time of its next and its last run.
-          content: { application/json: { schema: { type: object } } }
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Job" } } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1040,7 +987,7 @@ paths:
       responses:
         "200":
           description: The job is saved.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Named" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1053,7 +1000,7 @@ paths:
       responses:
         "200":
           description: The job is deleted.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Named" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1064,10 +1011,22 @@ paths:
       tags: [transactions]
       operationId: transactionDifferences
       summary: Lists the differences between the transaction log and the state that services last reported to this node. Requires the VIEWER role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
       responses:
         "200":
           description: The differences as `items`, each with the service, gid, branch and a description.
-          content: { application/json: { schema: { type: object } } }
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Discrepancy" } } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "503": { $ref: "#/components/responses/Unavailable" }
@@ -1086,14 +1045,7 @@ paths:
       responses:
         "200":
           description: One page of transactions. `next` is present if there may be more.
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [items]
-                properties:
-                  items: { type: array, items: { $ref: "#/components/schemas/TransactionRow" } }
-                  next: { type: string }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Transactions" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1179,7 +1131,7 @@ paths:
               required: [branch, reason]
               properties:
                 reason: { type: string, maxLength: 500, description: Recorded for auditing. }
-                branch: { type: string, description: The cluster id. }
+                branch: { type: string, description: The branch id. }
       responses:
         "200":
           description: The transaction after the operation.
@@ -1221,10 +1173,21 @@ paths:
       tags: [messaging]
       operationId: vhosts
       summary: Lists the virtual hosts. Requires the VIEWER role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
       responses:
         "200":
           description: Success.
-          content: { application/json: { schema: { $ref: "#/components/schemas/Items" } } }
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/VhostSummary" } } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1266,10 +1229,21 @@ paths:
       tags: [messaging]
       operationId: topics
       summary: Lists the topics, with their sizes. Requires the VIEWER role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
       responses:
         "200":
           description: Success.
-          content: { application/json: { schema: { type: object } } }
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Topic" } } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1285,7 +1259,7 @@ paths:
       responses:
         "200":
           description: Success.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/TopicDetails" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1306,7 +1280,7 @@ paths:
       responses:
         "200":
           description: Success.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Named" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1319,7 +1293,7 @@ paths:
       responses:
         "200":
           description: Success.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Named" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1341,7 +1315,7 @@ paths:
       responses:
         "200":
           description: The records as `items`. `next` is the first offset that was not scanned.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/TopicRecords" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1353,10 +1327,21 @@ paths:
       tags: [messaging]
       operationId: groups
       summary: Lists the consumer groups. Requires the VIEWER role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
       responses:
         "200":
           description: Success.
-          content: { application/json: { schema: { type: object } } }
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/ConsumerGroup" } } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1372,7 +1357,7 @@ paths:
       responses:
         "200":
           description: Success.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/ConsumerGroupDetails" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1399,7 +1384,7 @@ paths:
       responses:
         "200":
           description: The `partitions`, each with its old and new offset.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/OffsetReset" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1422,7 +1407,12 @@ paths:
       responses:
         "200":
           description: Success.
-          content: { application/json: { schema: { $ref: "#/components/schemas/Page" } } }
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/ExchangeSummary" } } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1439,7 +1429,7 @@ paths:
       responses:
         "200":
           description: Success.
-          content: { application/json: { schema: { $ref: "#/components/schemas/Exchange" } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/ExchangeDetails" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1492,7 +1482,12 @@ paths:
       responses:
         "200":
           description: Success.
-          content: { application/json: { schema: { $ref: "#/components/schemas/Page" } } }
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/BindingSummary" } } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1538,10 +1533,21 @@ paths:
       tags: [messaging]
       operationId: policies
       summary: Lists the policies of a virtual host, including operator policies. Requires the VIEWER role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
       responses:
         "200":
           description: Success.
-          content: { application/json: { schema: { $ref: "#/components/schemas/Items" } } }
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/PolicySummary" } } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1584,10 +1590,21 @@ paths:
       tags: [messaging]
       operationId: permissions
       summary: Lists the permissions of all users. Requires the ADMIN role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
       responses:
         "200":
           description: Success.
-          content: { application/json: { schema: { $ref: "#/components/schemas/Items" } } }
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/PermissionSummary" } } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1630,10 +1647,21 @@ paths:
       tags: [messaging]
       operationId: vhostLimits
       summary: Lists the limits of all virtual hosts. Each has `vhost`, `limit` and its maximum, `most`. Requires the VIEWER role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
       responses:
         "200":
           description: Success.
-          content: { application/json: { schema: { $ref: "#/components/schemas/Items" } } }
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/VhostLimit" } } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1676,10 +1704,21 @@ paths:
       tags: [messaging]
       operationId: userLimits
       summary: Lists the limits of all users. Each has `user`, `limit` and its maximum, `most`. Requires the ADMIN role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
       responses:
         "200":
           description: Success.
-          content: { application/json: { schema: { $ref: "#/components/schemas/Items" } } }
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/UserLimit" } } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1733,7 +1772,12 @@ paths:
       responses:
         "200":
           description: Success.
-          content: { application/json: { schema: { $ref: "#/components/schemas/Page" } } }
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Queue" } } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1897,15 +1941,7 @@ paths:
       responses:
         "200":
           description: The number of messages with each outcome.
-          content:
-            application/json:
-              schema:
-                type: object
-                properties:
-                  published: { type: integer }
-                  unrouted: { type: integer, description: Messages that were routed to no queue. }
-                  refused: { type: integer, description: Messages that a full queue rejected. }
-                  unknown: { type: integer, description: Messages that may have been stored. Sending them again can create duplicates. }
+          content: { application/json: { schema: { $ref: "#/components/schemas/PublishedBatch" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1926,7 +1962,12 @@ paths:
       responses:
         "200":
           description: Success.
-          content: { application/json: { schema: { $ref: "#/components/schemas/Page" } } }
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Connection" } } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1942,7 +1983,7 @@ paths:
       responses:
         "200":
           description: Success.
-          content: { application/json: { schema: { $ref: "#/components/schemas/Connection" } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/ConnectionDetails" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -1997,7 +2038,12 @@ paths:
       responses:
         "200":
           description: Success.
-          content: { application/json: { schema: { $ref: "#/components/schemas/Page" } } }
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Channel" } } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2019,7 +2065,12 @@ paths:
       responses:
         "200":
           description: Success.
-          content: { application/json: { schema: { $ref: "#/components/schemas/Page" } } }
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Consumer" } } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2046,16 +2097,7 @@ paths:
       responses:
         "200":
           description: The result of the import.
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [items, leftOut, refused]
-                properties:
-                  items: { type: integer, description: Number of items in the file. }
-                  leftOut: { type: array, items: { type: string }, description: Items that were skipped because Mainstay has no equivalent. }
-                  refused: { type: array, items: { type: string }, description: Items that were rejected. All others were imported. }
-                  closed: { type: array, items: { type: string }, description: The ports that require credentials from now on. Present only if the file created the first users. }
+          content: { application/json: { schema: { $ref: "#/components/schemas/ImportedDefinitions" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2074,7 +2116,8 @@ paths:
       responses:
         "200":
           description: Success.
-          content: { application/json: { schema: { $ref: "#/components/schemas/Items" } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/RouteList" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "503": { $ref: "#/components/responses/Unavailable" }
@@ -2088,7 +2131,7 @@ paths:
       responses:
         "200":
           description: Success.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/RouteDetails" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
@@ -2137,7 +2180,7 @@ paths:
       responses:
         "200":
           description: The routes are in effect.
-          content: { application/json: { schema: { $ref: "#/components/schemas/ChangedRoutes" } } }
+          content: { application/json: { schema: { oneOf: [{ $ref: "#/components/schemas/ChangedRoutes" }, { $ref: "#/components/schemas/CheckedRoutes" }] } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2162,7 +2205,7 @@ paths:
       responses:
         "200":
           description: Success.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/RouteExplanation" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2177,7 +2220,7 @@ paths:
       responses:
         "200":
           description: Success.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/CallPolicy" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
@@ -2187,10 +2230,22 @@ paths:
       tags: [gateway]
       operationId: routeVersions
       summary: Lists recent versions of the routes, the current one first. Requires the VIEWER role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
       responses:
         "200":
           description: Success.
-          content: { application/json: { schema: { $ref: "#/components/schemas/Items" } } }
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/RouteVersion" } } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "503": { $ref: "#/components/responses/Unavailable" }
@@ -2228,7 +2283,7 @@ paths:
       responses:
         "200":
           description: "`items` contains znodes in the format of `importZnodes`, and is empty after the last page. Ephemeral znodes include their `session`. `maxRequestBytes` is the node's request size limit."
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/ExportedZnodes" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2271,7 +2326,7 @@ paths:
       responses:
         "200":
           description: The change is durable.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/ImportedZnodes" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2293,7 +2348,7 @@ paths:
       responses:
         "200":
           description: The data is in `text`, or in `base64` if it is binary. `items` contains the children.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Znode" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2317,7 +2372,7 @@ paths:
       responses:
         "200":
           description: The change is durable.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/ChangedZnodes" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2333,7 +2388,7 @@ paths:
       responses:
         "200":
           description: The change is durable.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/ChangedZnodes" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2346,11 +2401,22 @@ paths:
       operationId: coordinationSessions
       summary: Lists the sessions of ZooKeeper clients and lock holders. Requires the VIEWER role.
       parameters:
-        - { name: limit, in: query, description: Maximum number of sessions., schema: { type: integer, minimum: 1, maximum: 100000, default: 100000 } }
+        - { name: limit, in: query, description: Maximum number of sessions. Cannot be combined with `page`., schema: { type: integer, minimum: 1, maximum: 100000, default: 100000 } }
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
       responses:
         "200":
-          description: The complete list.
-          content: { application/json: { schema: { type: object } } }
+          description: The list.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/ClientSession" } } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "503": { $ref: "#/components/responses/Unavailable" }
@@ -2368,7 +2434,7 @@ paths:
       responses:
         "201":
           description: "`session` is a secret that only its owner should know."
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/OpenedSession" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2383,7 +2449,7 @@ paths:
       responses:
         "200":
           description: The session. `znodes` and `watches` each contain at most 1,000 paths.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/ClientSessionDetails" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
@@ -2395,7 +2461,7 @@ paths:
       responses:
         "200":
           description: The session is still active.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Empty" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
@@ -2407,7 +2473,7 @@ paths:
       responses:
         "200":
           description: The session is closed.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Empty" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
@@ -2429,7 +2495,7 @@ paths:
       responses:
         "200":
           description: "`ids` as strings, or the `worker`, `fromMs` and `untilMs` of a reserved range."
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { oneOf: [{ $ref: "#/components/schemas/Ids" }, { $ref: "#/components/schemas/IdSpan" }] } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2440,10 +2506,22 @@ paths:
       tags: [coordination]
       operationId: locks
       summary: Lists the locks that are held. Requires the VIEWER role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
       responses:
         "200":
-          description: The complete list.
-          content: { application/json: { schema: { type: object } } }
+          description: The list.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Lock" } } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "503": { $ref: "#/components/responses/Unavailable" }
@@ -2460,7 +2538,7 @@ paths:
       responses:
         "200":
           description: The lock. It is free if `held` is empty.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Lock" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2487,7 +2565,7 @@ paths:
       responses:
         "200":
           description: The lock is held. `token` is a fencing token that increases with each grant. The protected resource should reject a token that is lower than one it has seen.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Granted" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2504,7 +2582,7 @@ paths:
       responses:
         "200":
           description: "`released` is false if there was nothing to release."
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Released" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2533,7 +2611,7 @@ paths:
       responses:
         "200":
           description: All participants have arrived. They get the same `token`, which increases with each round.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Granted" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2550,7 +2628,7 @@ paths:
       responses:
         "200":
           description: "`released` is false if the caller was not at the barrier."
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Released" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2569,7 +2647,7 @@ paths:
       responses:
         "200":
           description: The `members`, each with its data.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/MembershipGroup" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2590,7 +2668,7 @@ paths:
       responses:
         "200":
           description: The caller is a member.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Granted" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2606,7 +2684,7 @@ paths:
       responses:
         "200":
           description: "`released` is false if the caller was not a member."
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Released" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2620,7 +2698,7 @@ paths:
       responses:
         "200":
           description: The names, as `commands`.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/ServerCommands" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
   /commands/{command}:
@@ -2647,10 +2725,22 @@ paths:
       tags: [coordination]
       operationId: filters
       summary: Lists the Bloom filters, with the number of additions to each. Requires the VIEWER role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
       responses:
         "200":
-          description: The complete list.
-          content: { application/json: { schema: { type: object } } }
+          description: The list.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/BloomFilter" } } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "503": { $ref: "#/components/responses/Unavailable" }
@@ -2666,7 +2756,7 @@ paths:
       responses:
         "200":
           description: "`mayHave`. False is definite; the false positive rate is 1%."
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/FilterMatch" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "503": { $ref: "#/components/responses/Unavailable" }
@@ -2686,7 +2776,7 @@ paths:
       responses:
         "200":
           description: The number of additions. The change is durable.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/BloomFilter" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2698,7 +2788,7 @@ paths:
       responses:
         "200":
           description: Whether the filter existed.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Removed" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "503": { $ref: "#/components/responses/Unavailable" }
@@ -2707,10 +2797,22 @@ paths:
       tags: [coordination]
       operationId: caches
       summary: Lists the caches, with the number of keys in each. Requires the VIEWER role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
       responses:
         "200":
-          description: The complete list.
-          content: { application/json: { schema: { type: object } } }
+          description: The list.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Cache" } } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "503": { $ref: "#/components/responses/Unavailable" }
@@ -2725,7 +2827,7 @@ paths:
       responses:
         "200":
           description: "`value` is a string, or null if the absence of a value is cached."
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/CachedValue" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
@@ -2746,7 +2848,7 @@ paths:
       responses:
         "200":
           description: Either `value`, or a `load` token. With a token, the caller must load the value and PUT it together with the token.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { oneOf: [{ $ref: "#/components/schemas/CachedValue" }, { $ref: "#/components/schemas/LoadToken" }] } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2768,7 +2870,7 @@ paths:
       responses:
         "200":
           description: "`kept` is true if the value was stored."
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Stored" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2782,7 +2884,7 @@ paths:
       responses:
         "200":
           description: Success.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Removed" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2792,10 +2894,22 @@ paths:
       tags: [coordination]
       operationId: counters
       summary: Lists the counters whose value is not 0. Requires the VIEWER role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
       responses:
         "200":
-          description: The complete list.
-          content: { application/json: { schema: { type: object } } }
+          description: The list.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Counter" } } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "503": { $ref: "#/components/responses/Unavailable" }
@@ -2812,7 +2926,7 @@ paths:
       responses:
         "200":
           description: The counter.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Counter" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
@@ -2832,7 +2946,7 @@ paths:
       responses:
         "200":
           description: The new value. The change is durable.
-          content: { application/json: { schema: { type: object } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/Counter" } } }
         "409": { $ref: "#/components/responses/Conflict" }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
@@ -2855,9 +2969,9 @@ components:
     Exchange: { name: exchange, in: path, required: true, schema: { type: string } }
     Policy: { name: policy, in: path, required: true, schema: { type: string } }
     Queue: { name: queue, in: path, required: true, schema: { type: string } }
-    Connection: { name: connection, in: path, required: true, description: The cluster id., schema: { type: string } }
+    Connection: { name: connection, in: path, required: true, description: The connection id., schema: { type: string } }
     Reason: { name: reason, in: query, description: The reason that is sent to the client., schema: { type: string, maxLength: 200 } }
-    Page: { name: page, in: query, description: "The page number, starting at 1. Without it, the whole list is returned.", schema: { type: integer, minimum: 1 } }
+    Page: { name: page, in: query, description: "The page number, starting at 1. Without it, the whole list is returned, up to `limit` if the operation has that parameter.", schema: { type: integer, minimum: 1 } }
     PageSize: { name: pageSize, in: query, schema: { type: integer, minimum: 1, maximum: 500, default: 100 } }
     NamePart: { name: name, in: query, description: "A case-insensitive substring of the name. Also matches the user or client of a connection, and the routing key or destination of a binding.", schema: { type: string } }
     Sort: { name: sort, in: query, description: The field to sort by. The error for an unknown field lists the valid ones., schema: { type: string } }
@@ -2917,48 +3031,7 @@ components:
       description: The node is temporarily unavailable, or the outcome is unknown. It is safe to retry the request.
       content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
   schemas:
-    CopiesPlan:
-      type: object
-      properties:
-        objection: { type: string, description: Why the operation is not possible; empty if it is possible. }
-        moves:
-          type: array
-          items:
-            type: object
-            properties:
-              from: { type: integer }
-              fromName: { type: string }
-              to: { type: integer }
-              toName: { type: string }
-              why: { type: string }
-              steps: { type: array, items: { type: string } }
-        nodes:
-          type: array
-          items:
-            type: object
-            properties:
-              node: { type: integer }
-              name: { type: string }
-              copies: { type: boolean }
-              freeBytes: { type: integer, description: Free disk space; -1 if unknown. }
-              journalBytes: { type: integer }
-              busyPercent: { type: integer }
-    Replacement:
-      type: object
-      properties:
-        node: { type: integer }
-        name: { type: string }
-        objection: { type: string, description: Why the operation is not possible; empty if it is possible. }
-        needsMachine: { type: boolean, description: Whether a new node must join first. }
-        losesData: { type: boolean, description: Whether the node holds the only replica of some queues. }
-        votes: { type: integer, description: Number of raft groups in which the node is still a voter. }
-        steps: { type: array, items: { type: string } }
-    Drained:
-      type: object
-      properties:
-        node: { type: integer }
-        name: { type: string }
-        drained: { type: boolean }
+    # Request bodies and shared values
     Route:
       type: object
       required: [uri]
@@ -2973,124 +3046,6 @@ components:
       oneOf:
         - { type: string }
         - { type: object, required: [name], properties: { name: { type: string }, args: { type: object } } }
-    ChangedRoutes:
-      type: object
-      properties:
-        revision: { type: integer }
-        routes: { type: integer }
-        added: { type: array, items: { type: string } }
-        changed: { type: array, items: { type: string } }
-        removed: { type: array, items: { type: string } }
-        notes: { type: array, items: { type: string }, description: Settings that have no effect in Mainstay. }
-    TransactionRow:
-      type: object
-      required: [gid, mode, status, branches, createdMs, changedMs, heldUp, parked, problem]
-      properties:
-        gid: { type: string }
-        mode: { type: string, enum: [saga, tcc, xa, message, workflow] }
-        status: { type: string, enum: [prepared, submitted, aborting, succeeded, failed] }
-        branches: { type: integer }
-        createdMs: { type: integer }
-        changedMs: { type: integer }
-        heldUp: { type: boolean, description: Whether the transaction is stalled because a branch call had no result. }
-        parked: { type: boolean, description: "Whether retries have stopped, so that an operator must act." }
-        problem: { type: string, description: "The error of a branch call, or the reason for the rollback; empty if there is neither." }
-    Transaction:
-      allOf:
-        - { $ref: "#/components/schemas/TransactionRow" }
-        - type: object
-          properties:
-            reason: { type: string, description: The reason for the rollback. }
-            user: { type: string }
-            note: { type: string, description: The client's custom data. }
-            timeoutMs: { type: integer }
-            dueMs: { type: integer, description: Time of the next retry or timeout. }
-            calls:
-              type: array
-              items:
-                type: object
-                properties:
-                  branch: { type: string }
-                  op: { type: string, enum: [action, compensate, confirm, cancel, commit, rollback, check] }
-                  target: { type: string }
-                  state: { type: string, enum: [waiting, called, paused, succeeded, failed, skipped, parked] }
-                  tries: { type: integer }
-                  firstMs: { type: integer }
-                  nextMs: { type: integer }
-                  endedMs: { type: integer }
-                  problem: { type: string }
-            acts:
-              type: array
-              description: The audit trail of operator actions.
-              items:
-                type: object
-                properties:
-                  atMs: { type: integer }
-                  user: { type: string }
-                  what: { type: string }
-                  reason: { type: string }
-    Cluster:
-      type: object
-      required: [cluster, state, verdict, nodes, groups]
-      properties:
-        cluster: { type: string, description: The cluster id. }
-        state:
-          enum: [HEALTHY, DEGRADED, HALTED]
-          description: "`DEGRADED`: everything works, but the cluster tolerates fewer failures than with all nodes up. `HALTED`: some writes are not possible."
-        verdict: { type: string, description: The failures that the cluster can currently tolerate. }
-        zones: { type: string, description: Whether the cluster can tolerate the loss of a whole zone; empty if fewer than two zones are named. }
-        clocks: { type: string, description: The clocks that differ by more than one second; empty if there are none. }
-        moving: { type: string, description: "Progress of a replica move that an operator started, with advice if it stalls; empty if no move is in progress." }
-        movingFrom: { type: integer, description: The source node of the replica move; 0 if there is none. }
-        format: { type: integer, description: The format level that the nodes write. See `mainstay cluster finalize`. }
-        nodes:
-          type: array
-          items:
-            type: object
-            properties:
-              node: { type: integer }
-              name: { type: string }
-              state: { enum: [up, away] }
-              impairments: { type: array, items: { enum: [disk-low, memory-low, slow] }, description: Conditions that keep the node from leading any raft group that a healthier node can lead. }
-              leads: { type: integer, description: Number of raft groups that the node leads. }
-              behind: { type: integer, description: "Number of entries that the node has not applied yet, summed over all raft groups." }
-              clockMs: { type: integer, description: "How far the node's clock is ahead of the responding node's clock, in milliseconds." }
-              mayStop: { type: boolean, description: Whether the other nodes can continue without this node. }
-              stopSentence: { type: string, description: "`mayStop` as a message, with the reason." }
-              address: { type: string, description: The address for connections from other nodes. }
-              clients: { type: object, additionalProperties: { type: string }, description: The addresses for client connections. }
-              zone: { type: string }
-              release: { type: string }
-        groups:
-          type: array
-          items:
-            type: object
-            properties:
-              name: { type: string }
-              leader: { type: integer, description: The leader's node number; -1 if there is no leader. }
-              voters: { type: array, items: { type: integer } }
-              endOffset: { type: integer }
-              behind: { type: object, additionalProperties: { type: integer }, description: "Number of entries that each replica has not applied yet, keyed by node number." }
-    Items:
-      type: object
-      required: [items]
-      properties:
-        items: { type: array, items: { type: object } }
-    ChangedTopology:
-      type: object
-      required: [changed]
-      properties:
-        changed: { type: boolean, description: False if the requested state already existed. }
-    Count:
-      type: object
-      required: [messages]
-      properties:
-        messages: { type: integer, description: Number of messages removed. }
-    Published:
-      type: object
-      required: [queues]
-      properties:
-        queues: { type: integer, description: Number of queues that the message was routed to. }
     Vhost:
       type: object
       properties:
@@ -3105,100 +3060,25 @@ components:
         internal: { type: boolean, default: false }
         arguments: { type: object }
     Page:
+      description: The position of a page in its list. The list is in `items`.
       type: object
       properties:
-        items: { type: array, items: { type: object } }
-        total: { type: integer, description: Total number of items. Present only if `page` was given. }
+        total: { type: integer, description: "Total number of items. Present only if `page` was given, and always for coordination sessions." }
         found: { type: integer, description: Number of items that match `name`. Present only if `page` was given. }
         page: { type: integer, description: The page returned. It is the last page if the requested number is too high. }
         pages: { type: integer }
-    Messages:
-      type: object
-      properties:
-        items: { type: array, items: { $ref: "#/components/schemas/QueuedMessage" } }
-        looked: { type: integer, description: "Peek only: the number of messages that were scanned to find these." }
-    QueuedMessage:
-      type: object
-      description: Also includes the AMQP properties that are set on the message, such as `contentType`, `correlationId` and `headers`.
-      properties:
-        position: { type: integer, description: "Peek only: the position in the queue, starting at 1." }
-        exchange: { type: string }
-        routingKey: { type: string }
-        redelivered: { type: boolean, description: Whether the message may have been delivered before. }
-        returns: { type: integer, description: "Quorum queues only: how many times the message was requeued." }
-        bytes: { type: integer, description: Size of the whole body. }
-        headers: { type: object }
-        payload: { type: string }
-        encoding: { enum: [text, base64] }
-        truncated: { type: boolean, description: Whether `payload` contains only the beginning of the body. }
     Move:
       type: object
       required: [target]
       properties:
         target: { type: string, description: Another queue in the same virtual host. }
         limit: { type: integer, minimum: 1, maximum: 10000, default: 10000, description: "Maximum number of messages. One request moves no more than were ready at its start, and at most about 64 MiB. Repeat it to move more." }
-    Moved:
-      type: object
-      properties:
-        moved: { type: integer }
-        ready: { type: integer, description: Number of ready messages in the source queue at the start. }
-        stopped: { type: string, description: Why the move stopped early; empty if it did not. }
-    Connection:
-      type: object
-      properties:
-        id: { type: string }
-        node: { type: string, description: The node that the client is connected to; empty for the responding node. }
-        name: { type: string, description: "The name in RabbitMQ's format, such as 127.0.0.1:40000 -> 127.0.0.1:5672" }
-        client: { type: string, description: The name that the client reports. }
-        user: { type: string }
-        vhost: { type: string }
-        protocol: { type: string }
-        tls: { type: boolean }
-        state: { enum: [running, blocked, closing] }
-        connectedAtMs: { type: integer }
-        channels: { type: integer }
-        bytesIn: { type: integer }
-        bytesOut: { type: integer }
-        bytesInRate: { type: number, description: Calculated in the same way as the rates of a queue. }
-        bytesOutRate: { type: number }
-        clientProperties: { type: object, description: This field and the following ones are present only when a single connection is requested. }
-        authMechanism: { type: string }
-        channelMax: { type: integer }
-        frameMax: { type: integer }
-        heartbeatSeconds: { type: integer }
-        channelItems: { type: array, items: { type: object }, description: "The channels, each with its `consumerItems`." }
     NewQueue:
       type: object
       properties:
         durable: { type: boolean, default: true }
         autoDelete: { type: boolean, default: false }
         arguments: { type: object }
-    Queue:
-      type: object
-      properties:
-        vhost: { type: string }
-        name: { type: string }
-        type: { enum: [classic, quorum, stream] }
-        durable: { type: boolean }
-        autoDelete: { type: boolean }
-        exclusive: { type: boolean }
-        state: { enum: [running, down], description: "`down`: the queue's raft group is out of service. The queue accepts no requests, and its statistics are the last known ones." }
-        ready: { type: integer, description: Number of messages that are ready for delivery. }
-        unacked: { type: integer, description: Number of messages that are delivered but not yet settled. }
-        bytes: { type: integer, description: Total size of the message bodies. }
-        consumers: { type: integer }
-        published: { type: integer, description: "Counted since this process became the queue's leader, as are `delivered`, `acked` and `redelivered`." }
-        delivered: { type: integer }
-        acked: { type: integer }
-        redelivered: { type: integer }
-        duplicates: { type: integer, description: Number of messages with a publisher sequence number that the queue had already stored and therefore discarded. }
-        publishRate: { type: number, description: Messages per second between two requests that are at least one second apart; 0 in the first response. The same applies to `deliverRate` and `ackRate`. }
-        deliverRate: { type: number }
-        ackRate: { type: number }
-        policy: { type: string }
-        operatorPolicy: { type: string }
-        arguments: { type: object, description: The arguments as declared. }
-        settings: { type: object, description: The effective settings from arguments and policies; limits that are not set are omitted. Present only when a single queue is requested. }
     Limit:
       type: object
       required: [most]
@@ -3244,97 +3124,17 @@ components:
         priority: { type: integer, minimum: 0, maximum: 255 }
         ttlMs: { type: integer, minimum: 0 }
         persistent: { type: boolean, default: true }
-    Error:
-      type: object
-      required: [code, message, allowed]
-      properties:
-        code: { type: string, description: A machine-readable error code. }
-        message: { type: string, description: A human-readable error message. }
-        allowed: { type: string, description: The values that would have been accepted; can be empty. }
-    Changed:
-      type: object
-      required: [revision]
-      properties:
-        revision: { type: integer, description: Raft offset of the change. }
     Role: { enum: [ADMIN, OPERATOR, VIEWER, SERVICE, CLIENT] }
     Password: { type: string, format: password, minLength: 8, maxLength: 256 }
     Status: { enum: [UP, DOWN, STARTING, OUT_OF_SERVICE, UNKNOWN] }
     Port:
-      enum: [eureka, grpc, http]
+      enum: [eureka, grpc, http, zookeeper]
       description: "`http` covers the admin API, the console and metrics. The routes for users and messaging are an exception: they require credentials as soon as a user exists."
-    Access:
-      type: object
-      required: [users, openTo, keptOpen, clients]
-      properties:
-        users: { type: boolean, description: Whether any users exist. }
-        openTo:
-          type: object
-          description: "For each port and for `messaging`: `users`, or a description of the clients that are accepted without credentials."
-          additionalProperties: { type: string }
-        keptOpen: { type: array, items: { $ref: "#/components/schemas/Port" }, description: Ports that were opened explicitly. Creating users does not close them. }
-        clients:
-          type: array
-          maxItems: 1000
-          description: The clients that connected to an open port.
-          items:
-            type: object
-            required: [port, name, count]
-            properties:
-              port: { type: string }
-              name: { type: string, description: "A service name, prefixed with its namespace and a slash unless the namespace is `default`. For `messaging`, a user name." }
-              count: { type: integer, description: Number of instances or connections. }
-    Session:
-      type: object
-      required: [user, role, namespaces, users, session]
-      properties:
-        user: { type: string, description: Empty if the caller sent no credentials and none were required. }
-        role: { $ref: "#/components/schemas/Role" }
-        namespaces: { $ref: "#/components/schemas/Namespaces" }
-        users: { type: boolean, description: Whether any users exist. }
-        session: { type: boolean, description: Whether the request was authenticated by a session cookie. }
-    User:
-      type: object
-      required: [name, role, namespaces, tokens, createdMs, changedMs]
-      properties:
-        name: { type: string }
-        role: { $ref: "#/components/schemas/Role" }
-        namespaces: { $ref: "#/components/schemas/Namespaces" }
-        tokens: { type: array, items: { type: string }, description: The token labels. }
-        createdMs: { type: integer }
-        changedMs: { type: integer, description: "Time of the last change to the role, password or namespaces." }
     Namespaces:
       type: array
       maxItems: 32
       items: { type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$" }
       description: The namespaces that the user is bound to. If empty, the user can access all namespaces.
-    Namespace:
-      type: object
-      required: [namespace, services, instances]
-      properties:
-        namespace: { type: string }
-        services: { type: integer }
-        instances: { type: integer }
-    Service:
-      type: object
-      required: [namespace, service, revision, instances, up]
-      properties:
-        namespace: { type: string }
-        service: { type: string }
-        revision: { type: integer }
-        instances: { type: integer }
-        up: { type: integer }
-    Subscriber:
-      type: object
-      required: [who, namespace, service, zones, labels, revision, presentRevision, behindMs]
-      properties:
-        who: { type: string, description: "The description that the client reported, or its id." }
-        namespace: { type: string }
-        service: { type: string }
-        zones: { type: array, items: { type: string }, description: The zones of the subscriber's selector; empty for all zones. }
-        labels: { $ref: "#/components/schemas/Texts" }
-        revision: { type: integer, description: The last revision sent to the subscriber; 0 if none has been sent. }
-        presentRevision: { type: integer, description: The current revision for the subscriber's selector. }
-        behindMs: { type: integer, description: How long the subscriber has been lagging; 0 if it is up to date. }
     Registration:
       type: object
       additionalProperties: false
@@ -3358,9 +3158,475 @@ components:
       type: object
       description: At most 1,000 entries and 64 KiB.
       additionalProperties: { type: string }
-    Instance:
+    # Responses
+    Error:
+      description: The body of an error response.
       type: object
-      required: [namespace, service, instanceId, status, host, port, leaseDurationMs, revision]
+      required: [code, message, allowed]
+      properties:
+        code: { type: string, description: A machine-readable error code. }
+        message: { type: string, description: A human-readable error message. }
+        allowed: { type: string, description: The values that would have been accepted; can be empty. }
+        problems: { type: array, items: { type: string }, description: "Every problem, if a change of gateway routes is rejected." }
+    Empty:
+      description: The body of a response that has only a status to report.
+      type: object
+      properties: {}
+    NodeSummary:
+      description: The status of one node.
+      type: object
+      required: [node, version, commit, uptimeMs, addresses, health, memory, journal, groups]
+      properties:
+        node: { type: string }
+        version: { type: string }
+        commit: { type: string, description: The seven-character id of the commit that was built. A trailing + means that there were uncommitted changes. }
+        uptimeMs: { type: integer }
+        addresses: { type: object, additionalProperties: { type: string }, description: "The URL of each listener, by name." }
+        health: { $ref: "#/components/schemas/Health" }
+        memory: { $ref: "#/components/schemas/Memory" }
+        journal: { $ref: "#/components/schemas/Journal" }
+        groups: { type: array, items: { $ref: "#/components/schemas/RaftGroup" }, description: The raft groups that have a replica on this node. }
+    Health:
+      description: "Whether the node is healthy and, if not, the problems with advice."
+      type: object
+      required: [state, problems, notes]
+      properties:
+        state: { type: string, enum: [HEALTHY, DEGRADED, NOT_SERVING] }
+        problems: { type: array, items: { $ref: "#/components/schemas/Problem" } }
+        notes: { type: array, items: { type: string }, description: Observations that deserve attention although the node is healthy. }
+    Problem:
+      description: A health problem of a node.
+      type: object
+      required: [code, problem, advice]
+      properties:
+        code: { type: string, description: "A stable, machine-readable identifier." }
+        problem: { type: string, description: "What is wrong, and why." }
+        advice: { type: string, description: What to do. }
+    Memory:
+      description: The memory use of a node.
+      type: object
+      required: [neededBytes, heapUsedBytes, heapMaxBytes]
+      properties:
+        neededBytes: { type: integer, description: "The memory in use, excluding garbage." }
+        heapUsedBytes: { type: integer }
+        heapMaxBytes: { type: integer }
+    Journal:
+      description: The stats of a node's journal.
+      type: object
+      required: [end, synced, segments, spareSegments, segmentBytes, records, syncs, syncNanos, bytesCutAtStart, full, failed]
+      properties:
+        end: { type: integer }
+        synced: { type: integer }
+        segments: { type: integer }
+        spareSegments: { type: integer }
+        segmentBytes: { type: integer }
+        records: { type: integer }
+        syncs: { type: integer }
+        syncNanos: { type: integer }
+        bytesCutAtStart: { type: integer }
+        full: { type: boolean }
+        failed: { type: boolean }
+    RaftGroup:
+      description: The state of a node's replica of a raft group.
+      type: object
+      required: [id, name, role, term, leader, voters, appliedOffset, highWatermark, endOffset, snapshotOffset, logStartOffset, bytesUnderWay, rebuilds, appendedBytes]
+      properties:
+        id: { type: integer }
+        name: { type: string }
+        role: { type: string }
+        term: { type: integer }
+        leader: { type: integer, description: The leader's node number; -1 if there is no leader. }
+        voters: { type: array, items: { type: integer } }
+        appliedOffset: { type: integer }
+        highWatermark: { type: integer }
+        endOffset: { type: integer }
+        snapshotOffset: { type: integer }
+        logStartOffset: { type: integer }
+        bytesUnderWay: { type: integer, description: Bytes of pending proposals. }
+        rebuilds: { type: integer }
+        appendedBytes: { type: integer }
+    History:
+      description: The recorded metrics and events of a node.
+      type: object
+      required: [nowMs, stepMs, atMs, series, events]
+      properties:
+        nowMs: { type: integer, description: The node's current time. }
+        stepMs: { type: integer }
+        atMs: { type: array, description: "The start time of each step, in ascending order. Steps during which the node was not running are omitted.", items: { type: integer } }
+        series: { type: object, description: "For each metric, an array of the same length as `atMs`, with null for unknown values. In one-minute steps, rates are averages and gauges are the worst value.", additionalProperties: { type: array, items: { type: [number, "null"] } } }
+        events: { type: array, items: { $ref: "#/components/schemas/HistoryEvent" }, description: "Oldest first, at most 2,000." }
+    HistoryEvent:
+      description: An event in a node's history.
+      type: object
+      required: [atMs, kind, text]
+      properties:
+        atMs: { type: integer }
+        kind: { type: string, description: "NODE, ALARM, RAFT_GROUP, REGISTRY or PROTECTION. More values may be added." }
+        text: { type: string }
+    Cluster:
+      description: "The nodes and raft groups of the cluster, and the failures that it can tolerate."
+      type: object
+      required: [cluster, state, verdict, clocks, zones, moving, movingFrom, format, nodes, groups]
+      properties:
+        cluster: { type: string, description: The cluster id. }
+        state: { enum: [HEALTHY, DEGRADED, HALTED], description: "`DEGRADED`: everything works, but the cluster tolerates fewer failures than with all nodes up. `HALTED`: some writes are not possible." }
+        verdict: { type: string, description: The failures that the cluster can currently tolerate. }
+        clocks: { type: string, description: The clocks that differ by more than one second; empty if there are none. }
+        zones: { type: string, description: Whether the cluster can tolerate the loss of a whole zone; empty if fewer than two zones are named. }
+        moving: { type: string, description: "Progress of a replica move that an operator started, with advice if it stalls; empty if no move is in progress." }
+        movingFrom: { type: integer, description: The source node of the replica move; 0 if there is none. }
+        format: { type: integer, description: The format level that the nodes write. See `mainstay cluster finalize`. }
+        nodes: { type: array, items: { $ref: "#/components/schemas/ClusterNode" } }
+        groups: { type: array, items: { $ref: "#/components/schemas/ClusterGroup" } }
+    ClusterNode:
+      description: A node of the cluster. The fields from `address` on are absent if it has no membership record.
+      type: object
+      required: [node, name, state, impairments, leads, copies, queueVotes, mayStop, stopSentence]
+      properties:
+        node: { type: integer }
+        name: { type: string }
+        state: { enum: [up, away] }
+        impairments: { type: array, items: { enum: [disk-low, memory-low, slow] }, description: Conditions that keep the node from leading any raft group that a healthier node can lead. }
+        leads: { type: integer, description: Number of raft groups that the node leads. }
+        copies: { type: boolean, description: Whether the node has replicas of the data groups. }
+        queueVotes: { type: integer, description: Number of data groups in which the node is a voter. }
+        behind: { type: integer, description: "Number of entries that the node has not applied yet, summed over all raft groups. Absent while the node is down." }
+        clockMs: { type: integer, description: "How far the node's clock is ahead of the responding node's clock, in milliseconds." }
+        mayStop: { type: boolean, description: Whether the other nodes can continue without this node. }
+        stopSentence: { type: string, description: "`mayStop` as a message, with the reason." }
+        address: { type: string, description: The address for connections from other nodes. }
+        clients: { type: object, additionalProperties: { type: string }, description: The addresses for client connections. }
+        drained: { type: boolean, description: Whether the node leads no raft group until it restarts. }
+        leaving: { type: boolean, description: Whether the node is being replaced. }
+        zone: { type: string }
+        release: { type: string }
+    ClusterGroup:
+      description: "A raft group, as reported by all its replicas."
+      type: object
+      required: [name, leader, voters, endOffset, behind]
+      properties:
+        name: { type: string }
+        leader: { type: integer, description: The leader's node number; -1 if there is no leader. }
+        voters: { type: array, items: { type: integer } }
+        endOffset: { type: integer }
+        behind: { type: object, additionalProperties: { type: integer }, description: "Number of entries that each replica has not applied yet, keyed by node number." }
+    MayStop:
+      description: Whether a node can be stopped now without an outage.
+      type: object
+      required: [mayStop, sentence]
+      properties:
+        mayStop: { type: boolean }
+        sentence: { type: string, description: "The result as a message, with the reason." }
+    Invitation:
+      description: The values with which a new node joins.
+      type: object
+      required: [address, token, note]
+      properties:
+        address: { type: string }
+        token: { type: string }
+        note: { type: string, description: Further steps that the operator must take. }
+    Drained:
+      description: A node after it was drained or undrained.
+      type: object
+      required: [node, name, drained]
+      properties:
+        node: { type: integer }
+        name: { type: string }
+        drained: { type: boolean }
+    Upgrade:
+      description: A change of the cluster's format level.
+      type: object
+      required: [from, to, sentence]
+      properties:
+        from: { type: integer }
+        to: { type: integer }
+        sentence: { type: string, description: The change as a message. }
+    Removal:
+      description: The plan for permanently removing a node.
+      type: object
+      required: [node, name, objection, losesData, steps]
+      properties:
+        node: { type: integer }
+        name: { type: string }
+        objection: { type: string, description: Why the operation is not possible; empty if it is possible. }
+        losesData: { type: boolean, description: Whether the node holds the only replica of some data. }
+        steps: { type: array, items: { type: string } }
+    RemovedNode:
+      description: A node that was removed.
+      type: object
+      required: [node, name]
+      properties:
+        node: { type: integer }
+        name: { type: string }
+    Replacement:
+      description: The plan for replacing a node.
+      type: object
+      required: [node, name, objection, needsMachine, losesData, votes, steps]
+      properties:
+        node: { type: integer }
+        name: { type: string }
+        objection: { type: string, description: Why the operation is not possible; empty if it is possible. }
+        needsMachine: { type: boolean, description: Whether a new node must join first. }
+        losesData: { type: boolean, description: Whether the node holds the only replica of some queues. }
+        votes: { type: integer, description: Number of raft groups in which the node is still a voter. }
+        steps: { type: array, items: { type: string } }
+    NodeNumber:
+      description: The node that a request applied to.
+      type: object
+      required: [node]
+      properties:
+        node: { type: integer }
+    Rebalance:
+      description: Leadership transfers that even out the load of the nodes.
+      type: object
+      required: [moves, nodes]
+      properties:
+        moves: { type: array, items: { $ref: "#/components/schemas/LeaderMove" } }
+        nodes: { type: array, items: { $ref: "#/components/schemas/NodeLoad" } }
+    LeaderMove:
+      description: A transfer of the leadership of a raft group.
+      type: object
+      required: [group, from, to, percent]
+      properties:
+        group: { type: string }
+        from: { type: string }
+        to: { type: string }
+        percent: { type: integer, description: The group's share of the total load. }
+    NodeLoad:
+      description: "A node's share of the load, before and after a rebalance."
+      type: object
+      required: [node, name, percentBefore, percentAfter]
+      properties:
+        node: { type: integer }
+        name: { type: string }
+        percentBefore: { type: integer }
+        percentAfter: { type: integer }
+    CopiesPlan:
+      description: "The placement of the data replicas, and the proposed moves."
+      type: object
+      required: [objection, moves, nodes]
+      properties:
+        objection: { type: string, description: Why the operation is not possible; empty if it is possible. }
+        moves: { type: array, items: { $ref: "#/components/schemas/ReplicaMove" } }
+        nodes: { type: array, items: { $ref: "#/components/schemas/NodeCapacity" } }
+    ReplicaMove:
+      description: A move of data replicas between two nodes.
+      type: object
+      required: [from, fromName, to, toName, why, steps]
+      properties:
+        from: { type: integer }
+        fromName: { type: string }
+        to: { type: integer }
+        toName: { type: string }
+        why: { type: string }
+        steps: { type: array, items: { type: string } }
+    NodeCapacity:
+      description: The disk space and load of a node.
+      type: object
+      required: [node, name, copies, freeBytes, journalBytes, busyPercent]
+      properties:
+        node: { type: integer }
+        name: { type: string }
+        copies: { type: boolean }
+        freeBytes: { type: integer, description: Free disk space; -1 if unknown. }
+        journalBytes: { type: integer }
+        busyPercent: { type: integer }
+    RegistryStats:
+      description: "The totals of the registry, over all namespaces."
+      type: object
+      required: [services, instances, statuses, beats, changes, protection]
+      properties:
+        services: { type: integer }
+        instances: { type: integer }
+        statuses: { type: object, additionalProperties: { type: integer } }
+        beats: { type: integer }
+        changes: { type: integer }
+        protection: { $ref: "#/components/schemas/ProtectionStats" }
+    ProtectionStats:
+      description: The state of eviction protection.
+      type: object
+      required: [state, services, silent, expected]
+      properties:
+        state: { type: string }
+        services: { type: integer }
+        silent: { type: integer, description: Number of instances whose heartbeats are missing. }
+        expected: { type: integer }
+    MessagingStats:
+      description: "The totals of messaging, over all virtual hosts."
+      type: object
+      required: [connections, queues, consumers, ready, unacked, bytes, published, delivered, acked, redelivered, duplicates]
+      properties:
+        connections: { type: integer }
+        queues: { type: integer }
+        consumers: { type: integer }
+        ready: { type: integer }
+        unacked: { type: integer }
+        bytes: { type: integer }
+        published: { type: integer }
+        delivered: { type: integer }
+        acked: { type: integer }
+        redelivered: { type: integer }
+        duplicates: { type: integer }
+    TopicStats:
+      description: The totals of the topics that have replicas on this node.
+      type: object
+      required: [topics, partitions, records, bytes]
+      properties:
+        topics: { type: integer }
+        partitions: { type: integer }
+        records: { type: integer }
+        bytes: { type: integer }
+    CoordinationStats:
+      description: The totals of all znode trees.
+      type: object
+      required: [znodes, dataBytes, sessions, watches]
+      properties:
+        znodes: { type: integer }
+        dataBytes: { type: integer }
+        sessions: { type: integer }
+        watches: { type: integer }
+    GatewayStats:
+      description: The totals of this node's gateway.
+      type: object
+      required: [routes, requests, running]
+      properties:
+        routes: { type: integer }
+        requests: { type: integer }
+        running: { type: integer }
+    TransactionStats:
+      description: The totals of global transactions.
+      type: object
+      required: [open, heldUp, parked, oldestMs, succeeded, failed]
+      properties:
+        open: { type: integer }
+        heldUp: { type: integer }
+        parked: { type: integer }
+        oldestMs: { type: integer }
+        succeeded: { type: integer }
+        failed: { type: integer }
+    Overview:
+      description: "The status of the node, and the stats of each feature that it serves."
+      allOf:
+        - { $ref: "#/components/schemas/NodeSummary" }
+        - type: object
+          required: [access]
+          properties:
+            access: { type: object, additionalProperties: { type: string }, description: The same as `openTo` in `/api/v1/access`. }
+            registry: { $ref: "#/components/schemas/RegistryStats" }
+            messaging: { $ref: "#/components/schemas/MessagingStats", description: Omitted if users exist and the caller sent no credentials. }
+            log: { $ref: "#/components/schemas/TopicStats" }
+            coordination: { $ref: "#/components/schemas/CoordinationStats" }
+            gateway: { $ref: "#/components/schemas/GatewayStats" }
+            transactions: { $ref: "#/components/schemas/TransactionStats" }
+    Session:
+      description: The identity of the caller.
+      type: object
+      required: [user, role, namespaces, users, session]
+      properties:
+        user: { type: string, description: Empty if the caller sent no credentials and none were required. }
+        role: { $ref: "#/components/schemas/Role" }
+        namespaces: { $ref: "#/components/schemas/Namespaces" }
+        users: { type: boolean, description: Whether any users exist. }
+        session: { type: boolean, description: Whether the request was authenticated by a session cookie. }
+    SignedOut:
+      description: The result of signing out.
+      type: object
+      required: [session]
+      properties:
+        session: { type: boolean, const: false }
+    Access:
+      description: "The access rule of each port, and the clients that connected without credentials."
+      type: object
+      required: [users, openTo, keptOpen, clients]
+      properties:
+        users: { type: boolean, description: Whether any users exist. }
+        openTo: { type: object, description: "For each port and for `messaging`: `users`, or a description of the clients that are accepted without credentials.", additionalProperties: { type: string } }
+        keptOpen: { type: array, items: { $ref: "#/components/schemas/Port" }, description: Ports that were opened explicitly. Creating users does not close them. }
+        clients: { type: array, items: { $ref: "#/components/schemas/AnonymousClient" }, maxItems: 1000, description: The clients that connected to an open port. }
+    AnonymousClient:
+      description: The clients with one name on a port that requires no credentials.
+      type: object
+      required: [port, name, count]
+      properties:
+        port: { type: string }
+        name: { type: string, description: "A service name, prefixed with its namespace and a slash unless the namespace is `default`. For `messaging`, a user name." }
+        count: { type: integer, description: Number of instances or connections. }
+    ChangedPorts:
+      description: The ports that were closed or opened.
+      type: object
+      required: [revision]
+      properties:
+        closed: { type: array, items: { $ref: "#/components/schemas/Port" } }
+        open: { type: array, items: { $ref: "#/components/schemas/Port" } }
+        revision: { type: integer }
+    User:
+      description: "A user, without secrets."
+      type: object
+      required: [name, role, namespaces, tokens, createdMs, changedMs]
+      properties:
+        name: { type: string }
+        role: { $ref: "#/components/schemas/Role" }
+        namespaces: { $ref: "#/components/schemas/Namespaces" }
+        tokens: { type: array, items: { type: string }, description: The token labels. }
+        createdMs: { type: integer }
+        changedMs: { type: integer, description: "Time of the last change to the role, password or namespaces." }
+    CreatedUser:
+      description: A user that was just created.
+      type: object
+      required: [name, role, namespaces, first, closed, revision]
+      properties:
+        name: { type: string }
+        role: { $ref: "#/components/schemas/Role" }
+        namespaces: { $ref: "#/components/schemas/Namespaces" }
+        first: { type: boolean, description: Whether this is the first user. }
+        closed: { type: array, items: { $ref: "#/components/schemas/Port" }, description: The ports that require credentials from now on because this user was created. }
+        password: { type: string, description: Present only if the node generated the password. }
+        revision: { type: integer, description: Raft offset of the change. }
+    ChangedUser:
+      description: A user that was changed.
+      type: object
+      required: [name, revision]
+      properties:
+        name: { type: string }
+        password: { type: string, description: Present only if the node generated the password. }
+        revision: { type: integer, description: Raft offset of the change. }
+    CreatedToken:
+      description: A token that was just created. It cannot be read again.
+      type: object
+      required: [user, label, token, revision]
+      properties:
+        user: { type: string }
+        label: { type: string }
+        token: { type: string }
+        revision: { type: integer }
+    Changed:
+      description: A durable change.
+      type: object
+      required: [revision]
+      properties:
+        revision: { type: integer, description: Raft offset of the change. }
+    Namespace:
+      description: A namespace of the registry.
+      type: object
+      required: [namespace, services, instances]
+      properties:
+        namespace: { type: string }
+        services: { type: integer }
+        instances: { type: integer }
+    Service:
+      description: A registered service.
+      type: object
+      required: [namespace, service, revision, instances, up]
+      properties:
+        namespace: { type: string }
+        service: { type: string }
+        revision: { type: integer }
+        instances: { type: integer }
+        up: { type: integer }
+    Instance:
+      description: A registered instance of a service.
+      type: object
+      required: [namespace, service, instanceId, status, declared, override, host, ip, port, securePort, zone, weight, ownWeight, metadata, leaseIntervalMs, leaseDurationMs, registeredMs, changedMs, revision]
       properties:
         namespace: { type: string }
         service: { type: string }
@@ -3370,8 +3636,8 @@ components:
         override: { type: string, description: The status override; empty if there is none. }
         host: { type: string }
         ip: { type: string }
-        port: { type: integer, description: 0 if the port is disabled. }
-        securePort: { type: integer, description: 0 if the port is disabled. }
+        port: { type: integer, description: "0 if the port is disabled." }
+        securePort: { type: integer, description: "0 if the port is disabled." }
         zone: { type: string }
         weight: { type: integer, description: "The effective weight: the override if there is one, otherwise the registered weight." }
         ownWeight: { type: integer, description: The weight that the instance registered with. }
@@ -3385,58 +3651,907 @@ components:
         leaseLeftMs: { type: integer }
         held: { type: string, description: Why the instance's eviction is suspended; empty if it is not. }
         beats: { type: integer }
-    History:
+    RegistryChange:
+      description: The data of a `change` event.
       type: object
-      required: [nowMs, stepMs, atMs, series, events]
+      required: [kind, sequence, atMs, instance]
       properties:
-        nowMs: { type: integer, description: The node's current time. }
-        stepMs: { type: integer }
-        atMs:
-          type: array
-          description: The start time of each step, in ascending order. Steps during which the node was not running are omitted.
-          items: { type: integer }
-        series:
-          type: object
-          description: For each metric, an array of the same length as `atMs`, with null for unknown values. In one-minute steps, rates are averages and gauges are the worst value.
-          additionalProperties: { type: array, items: { type: [number, "null"] } }
-        events:
-          type: array
-          description: Oldest first, at most 2,000.
-          items:
-            type: object
-            required: [atMs, kind, text]
-            properties:
-              atMs: { type: integer }
-              kind: { type: string, description: "NODE, ALARM, RAFT_GROUP, REGISTRY or PROTECTION. More values may be added." }
-              text: { type: string }
-    Overview:
+        kind: { type: string, enum: [ADDED, MODIFIED, DELETED] }
+        sequence: { type: integer }
+        atMs: { type: integer }
+        instance: { $ref: "#/components/schemas/Instance" }
+    Protection:
+      description: The state of eviction protection (self-preservation).
       type: object
-      required: [node, version, uptimeMs, addresses]
+      required: [enabled, global, services]
       properties:
-        node: { type: string }
-        version: { type: string }
-        commit: { type: string, description: The seven-character id of the commit that was built. A trailing + means that there were uncommitted changes. }
-        uptimeMs: { type: integer }
-        addresses: { type: object, additionalProperties: { type: string } }
-        health:
-          type: object
-          description: Whether the node is healthy and, if not, the problems with advice.
-          required: [state, problems]
+        enabled: { type: boolean }
+        global: { $ref: "#/components/schemas/ProtectionScope" }
+        services: { type: array, items: { $ref: "#/components/schemas/ProtectionScope" } }
+    ProtectionScope:
+      description: "Eviction protection for one service, or for the whole registry."
+      type: object
+      required: [namespace, name, tripped, expected, missing, sinceMs, explanation]
+      properties:
+        namespace: { type: string }
+        name: { type: string }
+        tripped: { type: boolean, description: Whether evictions are suspended. }
+        expected: { type: integer }
+        missing: { type: integer, description: Number of instances whose heartbeats are missing. }
+        sinceMs: { type: integer }
+        explanation: { type: string }
+    Subscriber:
+      description: A client that subscribes to a service over the streaming protocol.
+      type: object
+      required: [who, namespace, service, zones, labels, revision, presentRevision, behindMs]
+      properties:
+        who: { type: string }
+        namespace: { type: string }
+        service: { type: string }
+        zones: { type: array, items: { type: string } }
+        labels: { type: object, additionalProperties: { type: string } }
+        revision: { type: integer }
+        presentRevision: { type: integer }
+        behindMs: { type: integer }
+    Subscribers:
+      description: "The subscribers with the longest lag, and the totals."
+      allOf:
+        - { $ref: "#/components/schemas/Page" }
+        - type: object
+          required: [subscriptions, behind, items]
           properties:
-            state: { type: string, enum: [HEALTHY, DEGRADED, NOT_SERVING] }
-            problems:
-              type: array
-              items:
-                type: object
-                required: [code, problem, advice]
-                properties:
-                  code: { type: string }
-                  problem: { type: string }
-                  advice: { type: string }
-            notes: { type: array, items: { type: string }, description: Observations that deserve attention although the node is healthy. }
-        memory: { type: object }
-        journal: { type: object }
-        groups: { type: array, items: { type: object } }
-        registry: { type: object }
-        messaging: { type: object, description: Omitted if users exist and the caller sent no credentials. }
-        access: { type: object, additionalProperties: { type: string }, description: The same as `openTo` in `/api/v1/access`. }
+            subscriptions: { type: integer, description: "Total number of subscriptions, including those beyond `limit`." }
+            behind: { type: integer, description: "Number of lagging subscriptions, including those beyond `limit`." }
+            items: { type: array, items: { $ref: "#/components/schemas/Subscriber" } }
+    Job:
+      description: A scheduled call to a service.
+      type: object
+      required: [name, schedule, zone, target, payload, next, last, lastTransaction]
+      properties:
+        name: { type: string }
+        schedule: { type: string }
+        zone: { type: string }
+        target: { type: string }
+        payload: { type: string }
+        next: { type: [string, "null"], description: Time of the next run in ISO 8601; null if there is none. }
+        last: { type: [string, "null"], description: Time of the last run; null before the first. }
+        lastTransaction: { type: string }
+    Discrepancy:
+      description: A difference between the transaction log and the state that a service reported.
+      type: object
+      required: [service, gid, branch, what]
+      properties:
+        service: { type: string }
+        gid: { type: string }
+        branch: { type: string }
+        what: { type: string, description: A description of the difference. }
+    TransactionRow:
+      description: "A global transaction, as listed."
+      type: object
+      required: [gid, mode, status, branches, createdMs, changedMs, heldUp, parked, stopped, skipped, problem]
+      properties:
+        gid: { type: string }
+        mode: { type: string, enum: [saga, tcc, xa, at, message, workflow] }
+        status: { type: string, enum: [prepared, submitted, aborting, succeeded, failed] }
+        branches: { type: integer }
+        createdMs: { type: integer }
+        changedMs: { type: integer }
+        heldUp: { type: boolean, description: Whether the transaction is stalled because a branch call had no result. }
+        parked: { type: boolean, description: "Whether retries have stopped, so that an operator must act." }
+        stopped: { type: boolean, description: Whether an operator ended it without calls to its remaining branches. }
+        skipped: { type: boolean, description: Whether an operator skipped one of its calls. }
+        problem: { type: string, description: "The error of a branch call, or the reason for the rollback; empty if there is neither." }
+    Transactions:
+      description: One page of transactions.
+      type: object
+      required: [items]
+      properties:
+        items: { type: array, items: { $ref: "#/components/schemas/TransactionRow" } }
+        next: { type: string, description: The value of `after` for the next page. Present if there may be more. }
+    Transaction:
+      description: "A global transaction, with its branch calls."
+      allOf:
+        - { $ref: "#/components/schemas/TransactionRow" }
+        - type: object
+          required: [reason, user, note, timeoutMs, calls, acts]
+          properties:
+            reason: { type: string, description: The reason for the rollback. }
+            user: { type: string }
+            note: { type: string, description: The client's custom data. }
+            timeoutMs: { type: integer }
+            dueMs: { type: integer, description: Time of the next retry or timeout. }
+            calls: { type: array, items: { $ref: "#/components/schemas/BranchCall" } }
+            acts: { type: array, items: { $ref: "#/components/schemas/OperatorAction" }, description: The audit trail of operator actions. }
+    BranchCall:
+      description: A call to a branch of a transaction.
+      type: object
+      required: [branch, op, target, state, tries, problem]
+      properties:
+        branch: { type: string }
+        op: { type: string, enum: [action, compensate, confirm, cancel, commit, rollback, check] }
+        target: { type: string, description: Empty if there is nothing to call. }
+        state: { type: string, enum: [waiting, called, paused, succeeded, failed, skipped, parked] }
+        tries: { type: integer }
+        firstMs: { type: integer }
+        nextMs: { type: integer }
+        endedMs: { type: integer }
+        problem: { type: string }
+    OperatorAction:
+      description: An action of an operator on a transaction.
+      type: object
+      required: [atMs, user, what, reason]
+      properties:
+        atMs: { type: integer }
+        user: { type: string }
+        what: { type: string }
+        reason: { type: string }
+    Named:
+      description: The resource that a request changed.
+      type: object
+      required: [name]
+      properties:
+        name: { type: string }
+    Topic:
+      description: "A topic, with the size of its replicas on this node."
+      type: object
+      required: [name, partitions, records, bytes]
+      properties:
+        name: { type: string }
+        partitions: { type: integer }
+        records: { type: integer }
+        bytes: { type: integer }
+    TopicDetails:
+      description: The partitions and settings of a topic.
+      type: object
+      required: [name, id, partitions, changed, settings]
+      properties:
+        name: { type: string }
+        id: { type: string }
+        partitions: { type: array, items: { $ref: "#/components/schemas/Partition" } }
+        changed: { type: object, additionalProperties: { type: string }, description: The settings that were set explicitly. }
+        settings: { type: object, additionalProperties: { type: string }, description: All effective settings. }
+    Partition:
+      description: A partition of a topic. Its offsets and size are null if it is not available on this node.
+      type: object
+      required: [partition, raftGroup, start, end, bytes]
+      properties:
+        partition: { type: integer }
+        raftGroup: { type: integer }
+        start: { type: [integer, "null"] }
+        end: { type: [integer, "null"] }
+        bytes: { type: [integer, "null"] }
+    TopicRecords:
+      description: Records of a partition.
+      type: object
+      required: [items, next]
+      properties:
+        items: { type: array, items: { $ref: "#/components/schemas/TopicRecord" } }
+        next: { type: integer, description: The first offset that was not scanned. }
+    TopicRecord:
+      description: A record of a topic.
+      type: object
+      required: [offset, timeMs, key, bytes, payload, encoding, truncated, headers]
+      properties:
+        offset: { type: integer }
+        timeMs: { type: integer }
+        key: { type: [string, "null"], description: "Text, or hex with the prefix 0x if it is not UTF-8." }
+        bytes: { type: integer, description: Size of the whole value. }
+        payload: { type: [string, "null"], description: Null for a tombstone. }
+        encoding: { type: string, enum: [text, base64] }
+        truncated: { type: boolean }
+        headers: { type: object, additionalProperties: { type: [string, "null"] } }
+    ConsumerGroup:
+      description: "A consumer group, as listed."
+      type: object
+      required: [name, state, protocol]
+      properties:
+        name: { type: string }
+        state: { type: string }
+        protocol: { type: string }
+    ConsumerGroupDetails:
+      description: The members and committed offsets of a consumer group.
+      type: object
+      required: [name, members, positions]
+      properties:
+        name: { type: string }
+        members: { type: array, items: { $ref: "#/components/schemas/ConsumerGroupMember" } }
+        positions: { type: array, items: { $ref: "#/components/schemas/CommittedOffset" } }
+    ConsumerGroupMember:
+      description: A member of a consumer group.
+      type: object
+      required: [id, client, host]
+      properties:
+        id: { type: string }
+        client: { type: string }
+        host: { type: string }
+    CommittedOffset:
+      description: The committed offset of a consumer group in one partition.
+      type: object
+      required: [topic, partition, offset, end, lag]
+      properties:
+        topic: { type: string }
+        partition: { type: integer }
+        offset: { type: integer, description: The next offset that the group reads. }
+        end: { type: integer }
+        lag: { type: integer, description: Number of unread records. }
+    OffsetReset:
+      description: A reset of the offsets of a consumer group.
+      type: object
+      required: [dryRun, partitions]
+      properties:
+        dryRun: { type: boolean }
+        partitions: { type: array, items: { $ref: "#/components/schemas/OffsetChange" } }
+    OffsetChange:
+      description: The old and the new offset in one partition.
+      type: object
+      required: [partition, from, to]
+      properties:
+        partition: { type: integer }
+        from: { type: integer }
+        to: { type: integer }
+    ChangedTopology:
+      description: The result of a change.
+      type: object
+      required: [changed]
+      properties:
+        changed: { type: boolean, description: False if the requested state already existed. }
+    VhostSummary:
+      description: A virtual host.
+      type: object
+      required: [name, description, defaultQueueType, queues, exchanges]
+      properties:
+        name: { type: string }
+        description: { type: string }
+        defaultQueueType: { type: string, enum: [classic, quorum, stream] }
+        queues: { type: integer }
+        exchanges: { type: integer }
+    ExchangeSummary:
+      description: An exchange.
+      type: object
+      required: [vhost, name, type, durable, autoDelete, internal, alternate, policy, arguments]
+      properties:
+        vhost: { type: string }
+        name: { type: string }
+        type: { type: string }
+        durable: { type: boolean }
+        autoDelete: { type: boolean }
+        internal: { type: boolean }
+        alternate: { type: string }
+        policy: { type: string }
+        arguments: { type: object }
+    ExchangeDetails:
+      description: "An exchange, with the number of its bindings."
+      allOf:
+        - { $ref: "#/components/schemas/ExchangeSummary" }
+        - type: object
+          required: [bindingsFrom, bindingsTo]
+          properties:
+            bindingsFrom: { type: integer }
+            bindingsTo: { type: integer }
+            messagesDelayed: { type: integer, description: Present only for a delayed-message exchange. }
+    BindingSummary:
+      description: A binding of a queue or an exchange to an exchange.
+      type: object
+      required: [vhost, source, destination, toExchange, routingKey, arguments]
+      properties:
+        vhost: { type: string }
+        source: { type: string }
+        destination: { type: string }
+        toExchange: { type: boolean }
+        routingKey: { type: string }
+        arguments: { type: object }
+    PolicySummary:
+      description: A policy.
+      type: object
+      required: [vhost, name, pattern, applyTo, priority, definition, operator]
+      properties:
+        vhost: { type: string }
+        name: { type: string }
+        pattern: { type: string }
+        applyTo: { type: string }
+        priority: { type: integer }
+        definition: { type: object }
+        operator: { type: boolean, description: An operator policy caps the values that other policies and arguments set. }
+    PermissionSummary:
+      description: The permissions of a user in a virtual host.
+      type: object
+      required: [user, vhost, configure, write, read]
+      properties:
+        user: { type: string }
+        vhost: { type: string }
+        configure: { type: string }
+        write: { type: string }
+        read: { type: string }
+    VhostLimit:
+      description: A limit of a virtual host.
+      type: object
+      required: [vhost, limit, most]
+      properties:
+        vhost: { type: string }
+        limit: { type: string }
+        most: { type: integer, description: "The maximum. A negative value was set through RabbitMQ's API, and means unlimited." }
+    UserLimit:
+      description: A limit of a user.
+      type: object
+      required: [user, limit, most]
+      properties:
+        user: { type: string }
+        limit: { type: string }
+        most: { type: integer, description: "The maximum. A negative value was set through RabbitMQ's API, and means unlimited." }
+    Queue:
+      description: "A queue, with its stats."
+      type: object
+      required: [vhost, name, type, durable, autoDelete, exclusive, state, ready, unacked, bytes, consumers, published, delivered, acked, redelivered, duplicates, publishRate, deliverRate, ackRate, policy, operatorPolicy, arguments]
+      properties:
+        vhost: { type: string }
+        name: { type: string }
+        type: { enum: [classic, quorum, stream] }
+        durable: { type: boolean }
+        autoDelete: { type: boolean }
+        exclusive: { type: boolean }
+        state: { enum: [running, down], description: "`down`: the queue's raft group is out of service. The queue accepts no requests, and its statistics are the last known ones." }
+        leader: { type: [string, "null"], description: "The node that leads the queue; null while there is none. Present only in a cluster, as are `members` and `online`." }
+        members: { type: array, items: { type: string }, description: The nodes that have a replica. }
+        online: { type: array, items: { type: string }, description: The members that are reachable. }
+        ready: { type: integer, description: Number of messages that are ready for delivery. }
+        unacked: { type: integer, description: Number of messages that are delivered but not yet settled. }
+        bytes: { type: integer, description: Total size of the message bodies. }
+        consumers: { type: integer }
+        endOffset: { type: integer, description: "Streams only: the offset of the next message." }
+        published: { type: integer, description: "Counted since this process became the queue's leader, as are `delivered`, `acked` and `redelivered`." }
+        delivered: { type: integer }
+        acked: { type: integer }
+        redelivered: { type: integer }
+        duplicates: { type: integer, description: Number of messages with a publisher sequence number that the queue had already stored and therefore discarded. }
+        publishRate: { type: number, description: Messages per second between two requests that are at least one second apart; 0 in the first response. The same applies to `deliverRate` and `ackRate`. }
+        deliverRate: { type: number }
+        ackRate: { type: number }
+        policy: { type: string }
+        operatorPolicy: { type: string }
+        arguments: { type: object, description: The arguments as declared. }
+        settings: { $ref: "#/components/schemas/QueueSettings", description: The effective settings from arguments and policies; limits that are not set are omitted. Present only when a single queue is requested. }
+    QueueSettings:
+      description: The effective settings of a queue. Those that are not set are omitted.
+      type: object
+      properties:
+        messageTtlMs: { type: integer }
+        expiresMs: { type: integer }
+        maxLength: { type: integer }
+        maxBytes: { type: integer }
+        overflow: { type: string }
+        deadLetterExchange: { type: string }
+        deadLetterRoutingKey: { type: string }
+        maxPriority: { type: integer }
+        singleActiveConsumer: { type: boolean }
+        deliveryLimit: { type: integer }
+        maxAgeMs: { type: integer }
+        consumerTimeoutMs: { type: integer }
+    Count:
+      description: The messages that a request removed.
+      type: object
+      required: [messages]
+      properties:
+        messages: { type: integer, description: Number of messages removed. }
+    Published:
+      description: The result of publishing a message.
+      type: object
+      required: [queues]
+      properties:
+        queues: { type: integer, description: Number of queues that the message was routed to. }
+    PublishedBatch:
+      description: The number of messages of a batch with each outcome.
+      type: object
+      required: [published, unrouted, refused, unknown]
+      properties:
+        published: { type: integer }
+        unrouted: { type: integer, description: Messages that were routed to no queue. }
+        refused: { type: integer, description: Messages that a full queue rejected. }
+        unknown: { type: integer, description: Messages that may have been stored. Sending them again can create duplicates. }
+    Moved:
+      description: The result of moving messages.
+      type: object
+      required: [moved, ready, stopped]
+      properties:
+        moved: { type: integer }
+        ready: { type: integer, description: Number of ready messages in the source queue at the start. }
+        stopped: { type: string, description: Why the move stopped early; empty if it did not. }
+    Messages:
+      description: Messages of a queue.
+      type: object
+      required: [items]
+      properties:
+        items: { type: array, items: { $ref: "#/components/schemas/QueuedMessage" } }
+        looked: { type: integer, description: "Peek only: the number of messages that were scanned to find these." }
+    QueuedMessage:
+      description: A message of a queue.
+      allOf:
+        - { $ref: "#/components/schemas/MessageProperties" }
+        - type: object
+          required: [exchange, routingKey, redelivered, returns, bytes, payload, encoding, truncated]
+          properties:
+            exchange: { type: string }
+            routingKey: { type: string }
+            redelivered: { type: boolean, description: Whether the message may have been delivered before. }
+            returns: { type: integer, description: "Quorum queues only: how many times the message was requeued." }
+            bytes: { type: integer, description: Size of the whole body. }
+            payload: { type: string }
+            encoding: { enum: [text, base64] }
+            truncated: { type: boolean, description: Whether `payload` contains only the beginning of the body. }
+            position: { type: integer, description: "Peek only: the position in the queue, starting at 1." }
+    MessageProperties:
+      description: The AMQP properties that are set on a message.
+      type: object
+      properties:
+        contentType: { type: string }
+        contentEncoding: { type: string }
+        headers: { type: object }
+        deliveryMode: { type: integer }
+        priority: { type: integer }
+        correlationId: { type: string }
+        replyTo: { type: string }
+        expiration: { type: string }
+        messageId: { type: string }
+        timestamp: { type: integer }
+        type: { type: string }
+        userId: { type: string }
+        appId: { type: string }
+        clusterId: { type: string }
+    Connection:
+      description: A client connection.
+      type: object
+      required: [id, node, name, client, user, vhost, protocol, tls, state, connectedAtMs, channels, bytesIn, bytesOut, bytesInRate, bytesOutRate]
+      properties:
+        id: { type: string }
+        node: { type: string, description: The node that the client is connected to; empty for the responding node. }
+        name: { type: string, description: "The name in RabbitMQ's format, such as 127.0.0.1:40000 -> 127.0.0.1:5672" }
+        client: { type: string, description: The name that the client reports. }
+        user: { type: string }
+        vhost: { type: string }
+        protocol: { type: string }
+        tls: { type: boolean }
+        state: { enum: [running, blocked, closing] }
+        connectedAtMs: { type: integer }
+        channels: { type: integer }
+        bytesIn: { type: integer }
+        bytesOut: { type: integer }
+        bytesInRate: { type: number, description: Calculated in the same way as the rates of a queue. }
+        bytesOutRate: { type: number }
+    ConnectionDetails:
+      description: "A client connection, with its channels."
+      allOf:
+        - { $ref: "#/components/schemas/Connection" }
+        - type: object
+          required: [clientProperties, authMechanism, channelMax, frameMax, heartbeatSeconds, channelItems]
+          properties:
+            clientProperties: { type: object, description: The properties that the client reported. }
+            authMechanism: { type: string }
+            channelMax: { type: integer }
+            frameMax: { type: integer }
+            heartbeatSeconds: { type: integer }
+            channelItems: { type: array, items: { $ref: "#/components/schemas/ChannelDetails" }, description: "The channels, each with its `consumerItems`." }
+    Channel:
+      description: A channel of a connection.
+      type: object
+      required: [connection, number, name, user, vhost, state, confirm, transactional, prefetch, globalPrefetch, unacked, unconfirmed, published, delivered, acked, consumers]
+      properties:
+        connection: { type: string }
+        number: { type: integer }
+        name: { type: string }
+        user: { type: string }
+        vhost: { type: string }
+        state: { type: string }
+        confirm: { type: boolean }
+        transactional: { type: boolean }
+        prefetch: { type: integer }
+        globalPrefetch: { type: integer }
+        unacked: { type: integer }
+        unconfirmed: { type: integer }
+        published: { type: integer }
+        delivered: { type: integer }
+        acked: { type: integer }
+        consumers: { type: integer }
+    ChannelDetails:
+      description: "A channel, with its consumers."
+      allOf:
+        - { $ref: "#/components/schemas/Channel" }
+        - type: object
+          required: [consumerItems]
+          properties:
+            consumerItems: { type: array, items: { $ref: "#/components/schemas/Consumer" } }
+    Consumer:
+      description: A consumer of a queue.
+      type: object
+      required: [tag, queue, vhost, connection, connectionName, client, user, channel, channelUnacked, autoAck, exclusive, prefetch, active, arguments]
+      properties:
+        tag: { type: string }
+        queue: { type: string }
+        vhost: { type: string }
+        connection: { type: string }
+        connectionName: { type: string }
+        client: { type: string }
+        user: { type: string }
+        channel: { type: integer }
+        channelUnacked: { type: integer }
+        autoAck: { type: boolean }
+        exclusive: { type: boolean }
+        prefetch: { type: integer }
+        active: { type: boolean }
+        nextOffset: { type: integer, description: "Streams only: the next offset to deliver." }
+        lag: { type: integer, description: "Streams only: the number of undelivered messages." }
+        arguments: { type: object }
+    ImportedDefinitions:
+      description: The result of importing a definitions file.
+      type: object
+      required: [items, leftOut, refused]
+      properties:
+        items: { type: integer, description: Number of items in the file. }
+        leftOut: { type: array, items: { type: string }, description: Items that were skipped because Mainstay has no equivalent. }
+        refused: { type: array, items: { type: string }, description: Items that were rejected. All others were imported. }
+        closed: { type: array, items: { type: string }, description: The ports that require credentials from now on. Present only if the file created the first users. }
+    RouteSummary:
+      description: "A gateway route, with this node's stats since its start."
+      type: object
+      required: [id, uri, order, predicates, filters, requests, running, clientErrors, serverErrors, retries, medianMs, p99Ms, times]
+      properties:
+        id: { type: string }
+        uri: { type: string }
+        order: { type: integer }
+        predicates: { type: array, items: { type: string } }
+        filters: { type: array, items: { type: string } }
+        requests: { type: integer }
+        running: { type: integer, description: Number of requests in flight. }
+        clientErrors: { type: integer }
+        serverErrors: { type: integer }
+        retries: { type: integer }
+        medianMs: { type: number }
+        p99Ms: { type: number }
+        times: { type: array, items: { type: integer }, description: "A latency histogram with buckets up to 0.25 ms, 0.5 ms, 1 ms and so on." }
+    RouteTotals:
+      description: The stats of all gateway routes together.
+      type: object
+      required: [requests, running, clientErrors, serverErrors, times]
+      properties:
+        requests: { type: integer }
+        running: { type: integer }
+        clientErrors: { type: integer }
+        serverErrors: { type: integer }
+        times: { type: array, items: { type: integer } }
+    RouteList:
+      description: The gateway routes in matching order.
+      allOf:
+        - { $ref: "#/components/schemas/Page" }
+        - type: object
+          required: [revision, totals, items]
+          properties:
+            revision: { type: integer }
+            totals: { $ref: "#/components/schemas/RouteTotals" }
+            items: { type: array, items: { $ref: "#/components/schemas/RouteSummary" } }
+    RouteDetails:
+      description: "A gateway route, with its timeouts."
+      allOf:
+        - { $ref: "#/components/schemas/RouteSummary" }
+        - type: object
+          required: [metadata, connectTimeoutMs, responseTimeoutMs, longestMs, longest]
+          properties:
+            metadata: { type: object, additionalProperties: { type: string } }
+            connectTimeoutMs: { type: integer }
+            responseTimeoutMs: { type: integer }
+            longestMs: { type: integer, description: The worst-case duration of a request. }
+            longest: { type: array, items: { type: string }, description: The components of `longestMs`. }
+    RouteVersion:
+      description: A version of the gateway routes.
+      type: object
+      required: [revision, atMs, by, what, routes]
+      properties:
+        revision: { type: integer }
+        atMs: { type: integer }
+        by: { type: string, description: The user who made the change. }
+        what: { type: string, description: A description of the change. }
+        routes: { type: integer }
+    ChangedRoutes:
+      description: A change of the gateway routes.
+      type: object
+      required: [revision, routes, added, changed, removed, notes]
+      properties:
+        revision: { type: integer }
+        routes: { type: integer }
+        added: { type: array, items: { type: string } }
+        changed: { type: array, items: { type: string } }
+        removed: { type: array, items: { type: string } }
+        notes: { type: array, items: { type: string }, description: Settings that have no effect in Mainstay. }
+    CheckedRoutes:
+      description: The result of validating a route file with `dryRun`.
+      type: object
+      required: [routes, problems, notes, profiles]
+      properties:
+        routes: { type: integer }
+        problems: { type: array, items: { type: string } }
+        notes: { type: array, items: { type: string }, description: Settings that have no effect in Mainstay. }
+        profiles: { type: array, items: { type: string } }
+    RouteExplanation:
+      description: The way in which the gateway would handle a request.
+      type: object
+      required: [route, answer, target, longestMs, longest, predicates, variables, filters, passedOver]
+      properties:
+        route: { type: string, description: Empty if no route matches. }
+        answer: { type: integer, description: The status if the gateway responds itself; 0 if it forwards the request. }
+        target: { type: string }
+        longestMs: { type: integer }
+        longest: { type: array, items: { type: string }, description: The components of `longestMs`. }
+        predicates: { type: array, items: { type: string } }
+        variables: { type: object, additionalProperties: { type: string } }
+        filters: { type: array, items: { $ref: "#/components/schemas/FilterStep" } }
+        passedOver: { type: array, items: { $ref: "#/components/schemas/NearMatch" }, description: The routes that nearly match. }
+    FilterStep:
+      description: The effect of one filter.
+      type: object
+      required: [filter, changes, onAnswer]
+      properties:
+        filter: { type: string }
+        changes: { type: array, items: { type: string }, description: The changes to the request. }
+        onAnswer: { type: array, items: { type: string }, description: The changes to the response. }
+    NearMatch:
+      description: A route that nearly matches a request.
+      type: object
+      required: [route, missing, predicates]
+      properties:
+        route: { type: string }
+        missing: { type: string, description: The first predicate that does not match. }
+        predicates: { type: array, items: { $ref: "#/components/schemas/PredicateResult" } }
+    PredicateResult:
+      description: Whether one predicate matches a request.
+      type: object
+      required: [predicate, holds]
+      properties:
+        predicate: { type: string }
+        holds: { type: boolean }
+    CallPolicy:
+      description: "The timeouts, retries, bulkhead, circuit breaker and fallback for calls to a service. The fields of a filter that the route lacks are omitted."
+      type: object
+      required: [route, totalMs, connectMs, answerMs, retryPercent]
+      properties:
+        route: { type: string }
+        totalMs: { type: integer }
+        connectMs: { type: integer }
+        answerMs: { type: integer, description: The response timeout. }
+        retryPercent: { type: integer }
+        retries: { type: integer }
+        statuses: { type: string, description: "The statuses and status series that are retried, separated by commas." }
+        methods: { type: string }
+        pauseMs: { type: integer, description: The first backoff. }
+        mostPauseMs: { type: integer, description: The longest backoff. }
+        factor: { type: integer }
+        mostRunning: { type: integer, description: Maximum number of concurrent calls. }
+        mostWaiting: { type: integer }
+        waitMs: { type: integer }
+        failures: { type: string, description: "The statuses that count as failures, separated by commas." }
+        window: { type: integer }
+        least: { type: integer, description: Minimum number of calls before the circuit breaker can open. }
+        failurePercent: { type: integer }
+        openMs: { type: integer }
+        fallbackStatus: { type: integer }
+        fallbackType: { type: string }
+        fallbackBody: { type: string, description: In base64. }
+    ZnodeStat:
+      description: The path and stat of a znode.
+      type: object
+      required: [path, version, createdMs, changedMs, czxid, mzxid]
+      properties:
+        path: { type: string }
+        version: { type: integer }
+        createdMs: { type: integer }
+        changedMs: { type: integer }
+        czxid: { type: integer }
+        mzxid: { type: integer }
+        session: { type: string, description: The session that owns an ephemeral znode. }
+        container: { type: boolean }
+        ttlMs: { type: integer }
+    ZnodeSummary:
+      description: "A znode, without its data."
+      allOf:
+        - { $ref: "#/components/schemas/ZnodeStat" }
+        - type: object
+          required: [bytes, children]
+          properties:
+            bytes: { type: integer }
+            children: { type: integer }
+    Znode:
+      description: "A znode, with its data and one page of its children."
+      allOf:
+        - { $ref: "#/components/schemas/ZnodeSummary" }
+        - type: object
+          required: [watchers, access, items]
+          properties:
+            watchers: { type: integer, description: Number of this node's clients that watch the znode. }
+            access: { type: array, items: { $ref: "#/components/schemas/AclEntry" } }
+            text: { type: string, description: "The data, if it is UTF-8." }
+            base64: { type: string, description: "The data, if it is binary." }
+            items: { type: array, items: { $ref: "#/components/schemas/ZnodeSummary" } }
+    AclEntry:
+      description: An entry of a znode's ACL.
+      type: object
+      required: [permissions, scheme, id]
+      properties:
+        permissions: { type: integer }
+        scheme: { type: string }
+        id: { type: string }
+    ChangedZnodes:
+      description: The result of changing znodes.
+      type: object
+      required: [path, changes]
+      properties:
+        path: { type: string }
+        changes: { type: integer }
+    ExportedZnode:
+      description: "A znode with its data, ACL and full stat."
+      allOf:
+        - { $ref: "#/components/schemas/ZnodeStat" }
+        - type: object
+          required: [pzxid, aclVersion, childrenCreated, access]
+          properties:
+            pzxid: { type: integer }
+            aclVersion: { type: integer }
+            childrenCreated: { type: integer }
+            access: { type: array, items: { $ref: "#/components/schemas/AclEntry" } }
+            base64: { type: string }
+    ExportedZnodes:
+      description: One page of a subtree.
+      type: object
+      required: [items, maxRequestBytes]
+      properties:
+        items: { type: array, items: { $ref: "#/components/schemas/ExportedZnode" } }
+        maxRequestBytes: { type: integer }
+    ImportedZnodes:
+      description: The result of importing znodes.
+      type: object
+      required: [imported, zxid]
+      properties:
+        imported: { type: integer }
+        zxid: { type: integer }
+    ClientSession:
+      description: The session of a ZooKeeper client or lock holder.
+      type: object
+      required: [id, timeoutMs, connections, client]
+      properties:
+        id: { type: string }
+        timeoutMs: { type: integer }
+        connections: { type: integer, description: Number of connections since the session began. }
+        client: { type: string, description: The client's address; empty if it is not connected to this node. }
+    ClientSessionDetails:
+      description: "A session, with its ephemeral znodes and its watches on this node."
+      allOf:
+        - { $ref: "#/components/schemas/ClientSession" }
+        - type: object
+          required: [znodeCount, znodes, watchCount, watches]
+          properties:
+            znodeCount: { type: integer }
+            znodes: { type: array, items: { type: string } }
+            watchCount: { type: integer }
+            watches: { type: array, items: { type: string } }
+    OpenedSession:
+      description: A session that was just opened.
+      type: object
+      required: [session, timeoutMs]
+      properties:
+        session: { type: string, description: The secret that identifies the session in later requests. }
+        timeoutMs: { type: integer }
+    Lock:
+      description: The holders and waiters of a lock.
+      type: object
+      required: [name, of, held, waiting, changed]
+      properties:
+        name: { type: string }
+        of: { type: integer, description: Total number of permits. }
+        held: { type: array, items: { $ref: "#/components/schemas/LockHolder" } }
+        waiting: { type: array, items: { $ref: "#/components/schemas/LockHolder" } }
+        changed: { type: integer, description: "The token of the last change, for `changedAfter`." }
+    LockHolder:
+      description: A client that holds a lock or waits for it.
+      type: object
+      required: [holder, session, permits, token, data]
+      properties:
+        holder: { type: string }
+        session: { type: string }
+        permits: { type: integer }
+        token: { type: integer }
+        data: { type: string }
+    Granted:
+      description: A lock that was granted.
+      type: object
+      required: [token]
+      properties:
+        token: { type: integer, description: The fencing token. }
+    Released:
+      description: The result of releasing a lock.
+      type: object
+      required: [released]
+      properties:
+        released: { type: boolean }
+    MembershipGroup:
+      description: A group that clients join with their sessions.
+      type: object
+      required: [name, changed, members]
+      properties:
+        name: { type: string }
+        changed: { type: integer, description: "The token of the last change, for `changedAfter`." }
+        members: { type: array, items: { $ref: "#/components/schemas/GroupMember" } }
+    GroupMember:
+      description: A member of a group.
+      type: object
+      required: [member, session, token, data]
+      properties:
+        member: { type: string }
+        session: { type: string }
+        token: { type: integer }
+        data: { type: string }
+    Counter:
+      description: A counter.
+      type: object
+      required: [name, value]
+      properties:
+        name: { type: string }
+        value: { type: integer }
+    Ids:
+      description: Generated ids.
+      type: object
+      required: [ids]
+      properties:
+        ids: { type: array, items: { type: string } }
+    IdSpan:
+      description: "A reserved time range, from which the caller generates ids."
+      type: object
+      required: [worker, fromMs, untilMs]
+      properties:
+        worker: { type: integer }
+        fromMs: { type: integer }
+        untilMs: { type: integer }
+    BloomFilter:
+      description: A Bloom filter.
+      type: object
+      required: [name, added]
+      properties:
+        name: { type: string }
+        added: { type: integer, description: Number of additions. }
+    FilterMatch:
+      description: The result of testing a key against a Bloom filter.
+      type: object
+      required: [mayHave]
+      properties:
+        mayHave: { type: boolean }
+    Removed:
+      description: The result of removing a Bloom filter or a cached key.
+      type: object
+      required: [removed]
+      properties:
+        removed: { type: boolean }
+    Cache:
+      description: A shared cache.
+      type: object
+      required: [name, keys]
+      properties:
+        name: { type: string }
+        keys: { type: integer }
+    CachedValue:
+      description: A cached value.
+      type: object
+      required: [value]
+      properties:
+        value: { type: [string, "null"], description: Null if the absence of a value is cached. }
+    LoadToken:
+      description: "A cache miss. The caller must load the value, and store it with this token."
+      type: object
+      required: [load]
+      properties:
+        load: { type: string }
+    Stored:
+      description: The result of storing a value in a cache.
+      type: object
+      required: [kept]
+      properties:
+        kept: { type: boolean, description: False if the key was invalidated during the load. }
+    ServerCommands:
+      description: The supported ZooKeeper AdminServer commands.
+      type: object
+      required: [commands]
+      properties:
+        commands: { type: array, items: { type: string } }

@@ -2,18 +2,38 @@ package io.mainstay.head.http;
 
 import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.base.ProcessStats;
+import io.mainstay.head.base.status.HealthJson;
+import io.mainstay.head.base.status.HistoryJson;
+import io.mainstay.head.base.status.JournalJson;
+import io.mainstay.head.base.status.MemoryJson;
+import io.mainstay.head.base.status.NodeSummaryJson;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 
 /// A node that is ready and reports fixed stats.
 final class StubNodeStatus implements NodeStatus {
 
     @Override
-    public Map<String, Object> overview() {
-        return Map.of("node", "n");
+    public NodeSummaryJson summary() {
+        return new NodeSummaryJson(
+                "n",
+                "1",
+                "",
+                0,
+                addresses(),
+                new HealthJson("HEALTHY", List.of(), List.of()),
+                new MemoryJson(0, 0, 0),
+                new JournalJson(0, 0, 0, 0, 0, 0, 0, 0, 0, false, false),
+                List.of());
+    }
+
+    @Override
+    public Map<String, Map<String, Object>> domainStats() {
+        return Map.of();
     }
 
     @Override
@@ -22,8 +42,13 @@ final class StubNodeStatus implements NodeStatus {
     }
 
     @Override
-    public Map<String, Object> history(long lastMs, long stepMs) {
-        return Map.of("stepMs", stepMs, "series", Map.of("ready", 1, "beatsPerSecond", 2));
+    public HistoryJson history(long lastMs, long stepMs) {
+        return new HistoryJson(
+                0,
+                stepMs,
+                List.of(0L),
+                Map.of("ready", List.of(1), "beatsPerSecond", List.of(2)),
+                List.of());
     }
 
     @Override

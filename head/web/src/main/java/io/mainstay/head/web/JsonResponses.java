@@ -18,6 +18,11 @@ public final class JsonResponses {
     ///
     /// @param value strings, numbers, booleans, records, and maps and lists of them
     public static void send(HttpServerRequest request, int status, Object value) {
+        sendEncoded(request, status, toJson(value));
+    }
+
+    /// Like [#send], for a body that is already JSON.
+    public static void sendEncoded(HttpServerRequest request, int status, String json) {
         HttpServerResponse response = request.response();
         if (response.ended() || response.closed()) {
             return;
@@ -27,7 +32,7 @@ public final class JsonResponses {
                 .putHeader("Cache-Control", "no-store")
                 .putHeader("X-Content-Type-Options", "nosniff")
                 .putHeader("Content-Security-Policy", "default-src 'none'");
-        HttpResponses.end(request, Buffer.buffer(toJson(value)));
+        HttpResponses.end(request, Buffer.buffer(json));
     }
 
     public static String toJson(Object value) {

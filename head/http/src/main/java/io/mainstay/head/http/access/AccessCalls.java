@@ -8,6 +8,7 @@ import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.PortAccess;
+import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.messaging.api.ClientConnections.ClientConnection;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.registry.api.InstanceKey;
@@ -20,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -54,28 +54,39 @@ final class AccessCalls {
 
     List<AdminRoute> routes() {
         return List.of(
-                new AdminRoute(HttpMethod.GET, PATH, AdminPermission.READ, this::show),
-                new AdminRoute(HttpMethod.PUT, PATH, AdminPermission.ADMINISTER, this::update));
+                new AdminRoute(
+                        HttpMethod.GET,
+                        PATH,
+                        AdminPermission.READ,
+                        ResponseType.of(AccessJson.class),
+                        this::show),
+                new AdminRoute(
+                        HttpMethod.PUT,
+                        PATH,
+                        AdminPermission.ADMINISTER,
+                        ResponseType.of(ChangedPortsJson.class),
+                        this::update));
     }
 
     private void show(AdminRequest request) {
 
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("users", access.isAuthRequired());
-        fields.put("openTo", ports.describe());
-        fields.put(
-                "keptOpen",
+        List<String> keptOpen =
                 access.portPolicy().keptOpen().stream()
                         .map(AuthPort::externalName)
                         .sorted()
-                        .toList());
-        fields.put("clients", unauthenticatedClients(request));
-        request.respond(200, fields);
+                        .toList();
+        request.respond(
+                200,
+                new AccessJson(
+                        access.isAuthRequired(),
+                        ports.describe(),
+                        keptOpen,
+                        unauthenticatedClients(request)));
     }
 
     /// Lists the clients of ports that do not require credentials. Those ports ignore credentials,
     /// so some of these clients may already send valid ones.
-    private List<Map<String, Object>> unauthenticatedClients(AdminRequest request) {
+    private List<AnonymousClientJson> unauthenticatedClients(AdminRequest request) {
         Map<String, Map<String, Integer>> counts = new TreeMap<>();
         for (String namespace : registry.namespaces()) {
             if (!request.principal().canAccess(namespace)) {
@@ -99,15 +110,12 @@ final class AccessCalls {
                 count(counts, PortAccess.MESSAGING, connection.info().user());
             }
         }
-        List<Map<String, Object>> clients = new ArrayList<>();
+        List<AnonymousClientJson> clients = new ArrayList<>();
         counts.forEach(
                 (port, names) ->
                         names.forEach(
                                 (name, count) ->
-                                        clients.add(
-                                                Map.of(
-                                                        "port", port, "name", name, "count",
-                                                        count))));
+                                        clients.add(new AnonymousClientJson(port, name, count))));
         return clients.size() <= MAX_CLIENTS ? clients : clients.subList(0, MAX_CLIENTS);
     }
 
@@ -135,7 +143,7 @@ final class AccessCalls {
                     }
                     if (close != null) {
                         List<AuthPort> requested = parsePorts(close);
-                        access.closePorts(requested, responder(request, "closed", requested));
+                        access.closePorts(requested, responder(request, true, requested));
                     } else if (open != null) {
                         open(request, parsePorts(open));
                     }
@@ -144,7 +152,7 @@ final class AccessCalls {
 
     private void open(AdminRequest request, List<AuthPort> requested) {
         if (requested.stream().noneMatch(ports::isExposed)) {
-            access.openPorts(requested, responder(request, "open", requested));
+            access.openPorts(requested, responder(request, false, requested));
         } else {
             request.respondError(
                     409,
@@ -155,13 +163,16 @@ final class AccessCalls {
     }
 
     private Consumer<AccessOutcome> responder(
-            AdminRequest request, String state, List<AuthPort> ports) {
+            AdminRequest request, boolean closed, List<AuthPort> ports) {
         List<String> names = ports.stream().map(AuthPort::externalName).toList();
         return UserChangeResponses.responder(
                 request,
-                "ports " + String.join(", ", names) + " = " + state,
+                "ports " + String.join(", ", names) + " = " + (closed ? "closed" : "open"),
                 200,
-                Map.of(state, names));
+                revision ->
+                        closed
+                                ? new ChangedPortsJson(names, null, revision)
+                                : new ChangedPortsJson(null, names, revision));
     }
 
     private static List<AuthPort> parsePorts(List<String> names) throws BadRequestException {

@@ -7,12 +7,13 @@ import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.ChangedJson;
+import io.mainstay.head.http.router.ResponseType;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
-import java.util.Map;
 
 /// `/api/v1/users/{user}/password` and `…/tokens/{label}`: sets passwords and manages tokens. A
 /// generated secret is returned once, in the response, and can never be read again.
@@ -34,10 +35,20 @@ final class CredentialCalls {
                         HttpMethod.PUT,
                         USER + "/password",
                         AdminPermission.READ,
+                        ResponseType.of(ChangedUserJson.class),
                         this::changePassword),
-                new AdminRoute(HttpMethod.PUT, TOKEN, AdminPermission.ADMINISTER, this::putToken),
                 new AdminRoute(
-                        HttpMethod.DELETE, TOKEN, AdminPermission.ADMINISTER, this::removeToken));
+                        HttpMethod.PUT,
+                        TOKEN,
+                        AdminPermission.ADMINISTER,
+                        ResponseType.of(CreatedTokenJson.class),
+                        this::putToken),
+                new AdminRoute(
+                        HttpMethod.DELETE,
+                        TOKEN,
+                        AdminPermission.ADMINISTER,
+                        ResponseType.of(ChangedJson.class),
+                        this::removeToken));
     }
 
     /// Admins can set any password. Other users can set only their own, and must send the current
@@ -101,14 +112,15 @@ final class CredentialCalls {
 
     private void setPassword(AdminRequest request, String name, @Nullable String requested) {
         String password = requested == null ? access.newPassword() : requested;
-        Map<String, Object> fields =
-                requested == null
-                        ? Map.of("name", name, "password", password)
-                        : Map.of("name", name);
+        String generated = requested == null ? password : null;
         access.changePassword(
                 name,
                 password,
-                UserChangeResponses.responder(request, "new password of " + name, 200, fields));
+                UserChangeResponses.responder(
+                        request,
+                        "new password of " + name,
+                        200,
+                        revision -> new ChangedUserJson(name, generated, revision)));
     }
 
     private void putToken(AdminRequest request) {
@@ -133,7 +145,8 @@ final class CredentialCalls {
                                     request,
                                     "token " + label + " of " + name,
                                     200,
-                                    Map.of("user", name, "label", label, "token", token)));
+                                    revision ->
+                                            new CreatedTokenJson(name, label, token, revision)));
                 });
     }
 
@@ -144,6 +157,9 @@ final class CredentialCalls {
                 name,
                 label,
                 UserChangeResponses.responder(
-                        request, "removal of token " + label + " of " + name, 200, Map.of()));
+                        request,
+                        "removal of token " + label + " of " + name,
+                        200,
+                        ChangedJson::new));
     }
 }

@@ -8,6 +8,9 @@ import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.ChangedJson;
+import io.mainstay.head.http.router.ListPager;
+import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.service.DeletedUserCleanup;
 import io.vertx.core.http.HttpMethod;
@@ -15,9 +18,7 @@ import io.vertx.core.http.HttpMethod;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -52,35 +53,44 @@ final class UserCalls {
 
     List<AdminRoute> routes() {
         return List.of(
-                new AdminRoute(HttpMethod.GET, USERS, AdminPermission.ADMINISTER, this::list),
-                new AdminRoute(HttpMethod.GET, USER, AdminPermission.ADMINISTER, this::show),
-                new AdminRoute(HttpMethod.PUT, USER, AdminPermission.ADMINISTER, this::put),
-                new AdminRoute(HttpMethod.DELETE, USER, AdminPermission.ADMINISTER, this::remove));
+                new AdminRoute(
+                        HttpMethod.GET,
+                        USERS,
+                        AdminPermission.ADMINISTER,
+                        ResponseType.pageOf(UserJson.class),
+                        this::list),
+                new AdminRoute(
+                        HttpMethod.GET,
+                        USER,
+                        AdminPermission.ADMINISTER,
+                        ResponseType.of(UserJson.class),
+                        this::show),
+                new AdminRoute(
+                        HttpMethod.PUT,
+                        USER,
+                        AdminPermission.ADMINISTER,
+                        ResponseType.oneOf(ChangedUserJson.class, CreatedUserJson.class),
+                        this::put),
+                new AdminRoute(
+                        HttpMethod.DELETE,
+                        USER,
+                        AdminPermission.ADMINISTER,
+                        ResponseType.of(ChangedJson.class),
+                        this::remove));
     }
 
     private void list(AdminRequest request) {
-        List<Map<String, Object>> items = access.users().stream().map(UserCalls::toJson).toList();
-        request.respond(200, Map.of("items", items));
+        ListPager.of(UserJson.class, UserJson::name)
+                .respond(request, access.users().stream().map(UserJson::of).toList());
     }
 
     private void show(AdminRequest request) {
         Optional<UserInfo> user = access.user(request.pathParam(0));
         if (user.isPresent()) {
-            request.respond(200, toJson(user.get()));
+            request.respond(200, UserJson.of(user.get()));
         } else {
             respondNotFound(request);
         }
-    }
-
-    private static Map<String, Object> toJson(UserInfo user) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("name", user.name());
-        fields.put("role", user.role().name());
-        fields.put("namespaces", user.namespaces());
-        fields.put("tokens", user.tokens());
-        fields.put("createdMs", user.createdMs());
-        fields.put("changedMs", user.changedMs());
-        return fields;
     }
 
     private void put(AdminRequest request) {
@@ -112,16 +122,10 @@ final class UserCalls {
         }
         String name = request.pathParam(0);
         String password = requestedPassword == null ? access.newPassword() : requestedPassword;
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("name", name);
         List<String> namespaces = requestedNamespaces == null ? List.of() : requestedNamespaces;
-        fields.put("role", role.name());
-        fields.put("namespaces", namespaces);
-        fields.put("first", !access.isAuthRequired());
-        fields.put("closed", role == Role.CLIENT ? List.of() : portsClosedByNewUser.get());
-        if (requestedPassword == null) {
-            fields.put("password", password);
-        }
+        boolean first = !access.isAuthRequired();
+        List<String> closed = role == Role.CLIENT ? List.of() : portsClosedByNewUser.get();
+        String generated = requestedPassword == null ? password : null;
         access.putUser(
                 name,
                 role,
@@ -131,7 +135,15 @@ final class UserCalls {
                         request,
                         "new user " + name + " = " + role + namespaceSuffix(namespaces),
                         201,
-                        fields));
+                        revision ->
+                                new CreatedUserJson(
+                                        name,
+                                        role,
+                                        namespaces,
+                                        first,
+                                        closed,
+                                        generated,
+                                        revision)));
     }
 
     /// Formats the namespaces for the audit log.
@@ -192,7 +204,8 @@ final class UserCalls {
 
     private static Consumer<AccessOutcome> responder(
             AdminRequest request, String name, String description) {
-        return UserChangeResponses.responder(request, description, 200, Map.of("name", name));
+        return UserChangeResponses.responder(
+                request, description, 200, revision -> new ChangedUserJson(name, null, revision));
     }
 
     private static @Nullable Role parseRole(@Nullable String value) throws BadRequestException {
@@ -224,7 +237,8 @@ final class UserCalls {
             return;
         }
         Consumer<AccessOutcome> response =
-                UserChangeResponses.responder(request, "removal of user " + name, 200, Map.of());
+                UserChangeResponses.responder(
+                        request, "removal of user " + name, 200, ChangedJson::new);
         access.removeUser(
                 name,
                 outcome -> {

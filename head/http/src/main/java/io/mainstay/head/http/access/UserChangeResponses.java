@@ -4,9 +4,8 @@ import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminRequest;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 
 /// Maps the outcomes of user and access changes to HTTP responses.
 final class UserChangeResponses {
@@ -19,11 +18,11 @@ final class UserChangeResponses {
     }
 
     /// Returns a callback that writes the outcome to the audit log and, on success, responds with
-    /// `extraFields` and the revision.
+    /// the body that `body` builds from the revision.
     static Consumer<AccessOutcome> responder(
-            AdminRequest request, String description, int status, Map<String, Object> extraFields) {
+            AdminRequest request, String description, int status, LongFunction<Record> body) {
         Consumer<AccessOutcome> response =
-                request.onLoop(outcome -> respond(request, outcome, status, extraFields));
+                request.onLoop(outcome -> respond(request, outcome, status, body));
         return outcome -> {
             AdminAuditLog.log(request.principal(), description, outcome);
             response.accept(outcome);
@@ -31,16 +30,9 @@ final class UserChangeResponses {
     }
 
     private static void respond(
-            AdminRequest request,
-            AccessOutcome outcome,
-            int status,
-            Map<String, Object> extraFields) {
+            AdminRequest request, AccessOutcome outcome, int status, LongFunction<Record> body) {
         switch (outcome) {
-            case AccessOutcome.Done(long revision) -> {
-                Map<String, Object> fields = new LinkedHashMap<>(extraFields);
-                fields.put("revision", revision);
-                request.respond(status, fields);
-            }
+            case AccessOutcome.Done(long revision) -> request.respond(status, body.apply(revision));
             case AccessOutcome.NotFound notFound ->
                     request.respondError(404, "no-user", "user or token not found", "");
             case AccessOutcome.Rejected rejected ->

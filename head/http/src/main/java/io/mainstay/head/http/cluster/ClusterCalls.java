@@ -1,18 +1,30 @@
 package io.mainstay.head.http.cluster;
 
 import io.mainstay.head.base.ClusterAdmin;
+import io.mainstay.head.base.status.ClusterJson;
+import io.mainstay.head.base.status.DrainedJson;
+import io.mainstay.head.base.status.InvitationJson;
+import io.mainstay.head.base.status.MayStopJson;
+import io.mainstay.head.base.status.NodeNumberJson;
+import io.mainstay.head.base.status.RebalanceJson;
+import io.mainstay.head.base.status.RemovalJson;
+import io.mainstay.head.base.status.RemovedNodeJson;
+import io.mainstay.head.base.status.ReplacementJson;
+import io.mainstay.head.base.status.ReplicaPlanJson;
+import io.mainstay.head.base.status.UpgradeJson;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.EmptyJson;
+import io.mainstay.head.http.router.ResponseType;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -46,6 +58,7 @@ final class ClusterCalls {
                         HttpMethod.GET,
                         PATH,
                         AdminPermission.READ,
+                        ResponseType.of(ClusterJson.class),
                         request ->
                                 withCluster(
                                         request, status -> respond(request, status.overview()))),
@@ -53,6 +66,7 @@ final class ClusterCalls {
                         HttpMethod.GET,
                         NODE + "/may-stop",
                         AdminPermission.READ,
+                        ResponseType.of(MayStopJson.class),
                         request ->
                                 withCluster(
                                         request,
@@ -65,6 +79,7 @@ final class ClusterCalls {
                         HttpMethod.GET,
                         NODE + "/removal",
                         AdminPermission.READ,
+                        ResponseType.of(RemovalJson.class),
                         request ->
                                 withCluster(
                                         request,
@@ -76,16 +91,19 @@ final class ClusterCalls {
                         HttpMethod.POST,
                         PATH + "/invitations",
                         AdminPermission.ADMINISTER,
+                        ResponseType.of(InvitationJson.class),
                         this::invite),
                 new AdminRoute(
                         HttpMethod.POST,
                         PATH + "/finalize",
                         AdminPermission.ADMINISTER,
+                        ResponseType.of(UpgradeJson.class),
                         this::finalizeUpgrade),
                 new AdminRoute(
                         HttpMethod.POST,
                         PATH + "/authority",
                         AdminPermission.ADMINISTER,
+                        ResponseType.of(EmptyJson.class),
                         request ->
                                 withCluster(
                                         request,
@@ -93,21 +111,28 @@ final class ClusterCalls {
                                                 respondAudited(
                                                         request,
                                                         "rotation of the cluster CA",
-                                                        status::rotateCa))),
+                                                        () ->
+                                                                status.rotateCa()
+                                                                        .thenApply(
+                                                                                done ->
+                                                                                        new EmptyJson())))),
                 new AdminRoute(
                         HttpMethod.PUT,
                         NODE + "/drained",
                         AdminPermission.ADMINISTER,
+                        ResponseType.of(DrainedJson.class),
                         request -> drain(request, true)),
                 new AdminRoute(
                         HttpMethod.DELETE,
                         NODE + "/drained",
                         AdminPermission.ADMINISTER,
+                        ResponseType.of(DrainedJson.class),
                         request -> drain(request, false)),
                 new AdminRoute(
                         HttpMethod.GET,
                         NODE + "/replacement",
                         AdminPermission.READ,
+                        ResponseType.of(ReplacementJson.class),
                         request ->
                                 withCluster(
                                         request,
@@ -120,33 +145,44 @@ final class ClusterCalls {
                         HttpMethod.PUT,
                         NODE + "/replaced",
                         AdminPermission.ADMINISTER,
+                        ResponseType.of(ReplacementJson.class),
                         request -> replace(request, false)),
                 new AdminRoute(
                         HttpMethod.DELETE,
                         NODE + "/replaced",
                         AdminPermission.ADMINISTER,
+                        ResponseType.of(NodeNumberJson.class),
                         request -> replace(request, true)),
                 new AdminRoute(
                         HttpMethod.POST,
                         PATH + "/rebalance",
                         AdminPermission.ADMINISTER,
+                        ResponseType.of(RebalanceJson.class),
                         this::rebalance),
                 new AdminRoute(
                         HttpMethod.GET,
                         PATH + "/copies",
                         AdminPermission.READ,
+                        ResponseType.of(ReplicaPlanJson.class),
                         this::showReplicaPlan),
                 new AdminRoute(
                         HttpMethod.POST,
                         PATH + "/copies",
                         AdminPermission.ADMINISTER,
+                        ResponseType.of(ReplicaPlanJson.class),
                         this::moveReplicas),
                 new AdminRoute(
                         HttpMethod.PUT,
                         NODE + "/copies",
                         AdminPermission.ADMINISTER,
+                        ResponseType.of(NodeNumberJson.class),
                         this::keepReplicas),
-                new AdminRoute(HttpMethod.DELETE, NODE, AdminPermission.ADMINISTER, this::remove));
+                new AdminRoute(
+                        HttpMethod.DELETE,
+                        NODE,
+                        AdminPermission.ADMINISTER,
+                        ResponseType.of(RemovedNodeJson.class),
+                        this::remove));
     }
 
     private void drain(AdminRequest request, boolean drained) {
@@ -171,7 +207,10 @@ final class ClusterCalls {
                                                 ? "cancellation of the replacement of node "
                                                 : "replacement of node ")
                                         + request.pathParam(0),
-                                () -> status.replace(request.pathParam(0), cancel, loseData)));
+                                () ->
+                                        cancel
+                                                ? status.cancelReplacement(request.pathParam(0))
+                                                : status.replace(request.pathParam(0), loseData)));
     }
 
     private void rebalance(AdminRequest request) {
@@ -303,9 +342,9 @@ final class ClusterCalls {
     private static void respondAudited(
             AdminRequest request,
             String action,
-            Supplier<CompletionStage<Map<String, Object>>> change) {
+            Supplier<CompletionStage<? extends Record>> change) {
         AdminAuditLog.log(request.principal(), action, "requested");
-        CompletionStage<Map<String, Object>> result;
+        CompletionStage<? extends Record> result;
         try {
             result = change.get();
         } catch (NoSuchElementException unknownNode) {
@@ -314,7 +353,7 @@ final class ClusterCalls {
         respond(
                 request,
                 result.whenComplete(
-                        (fields, failure) ->
+                        (body, failure) ->
                                 AdminAuditLog.log(
                                         request.principal(),
                                         action,
@@ -329,13 +368,13 @@ final class ClusterCalls {
                 : failure;
     }
 
-    private static void respond(AdminRequest request, CompletionStage<Map<String, Object>> result) {
-        Consumer<Map<String, Object>> done = request.onLoop(fields -> request.respond(200, fields));
+    private static void respond(AdminRequest request, CompletionStage<? extends Record> result) {
+        Consumer<Record> done = request.onLoop(body -> request.respond(200, body));
         Consumer<Throwable> failed = request.onLoop(failure -> respondFailure(request, failure));
         result.whenComplete(
-                (fields, failure) -> {
+                (body, failure) -> {
                     if (failure == null) {
-                        done.accept(fields);
+                        done.accept(body);
                     } else {
                         failed.accept(failure);
                     }

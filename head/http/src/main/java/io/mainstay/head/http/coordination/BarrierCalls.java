@@ -5,6 +5,7 @@ import io.mainstay.coordination.api.LockRequest;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.ResponseType;
 import io.vertx.core.http.HttpMethod;
 
 import java.util.List;
@@ -23,11 +24,13 @@ final class BarrierCalls {
                         HttpMethod.PUT,
                         "barriers/{barrier}",
                         AdminPermission.LOCK,
+                        ResponseType.of(GrantedJson.class),
                         this::enterBarrier),
                 factory.route(
                         HttpMethod.DELETE,
                         "barriers/{barrier}",
                         AdminPermission.LOCK,
+                        ResponseType.of(ReleasedJson.class),
                         (request, coordination) ->
                                 PrefixedLocks.release(
                                         request, coordination, BARRIER_PREFIX, "holder")));

@@ -6,12 +6,12 @@ import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.ListPager;
+import io.mainstay.head.http.router.ResponseType;
 import io.vertx.core.http.HttpMethod;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /// `/api/v1/coordination/filters`: Bloom filters.
 final class BloomFilterCalls {
@@ -22,35 +22,38 @@ final class BloomFilterCalls {
     List<AdminRoute> routes(CoordinationRouteFactory factory) {
         return List.of(
                 factory.route(
-                        HttpMethod.GET, "filters", AdminPermission.READ, BloomFilterCalls::list),
+                        HttpMethod.GET,
+                        "filters",
+                        AdminPermission.READ,
+                        ResponseType.pageOf(BloomFilterJson.class),
+                        BloomFilterCalls::list),
                 factory.route(
                         HttpMethod.POST,
                         "filters/{filter}",
                         AdminPermission.LOCK,
+                        ResponseType.of(BloomFilterJson.class),
                         BloomFilterCalls::add),
                 factory.route(
                         HttpMethod.GET,
                         "filters/{filter}",
                         AdminPermission.LOCK,
+                        ResponseType.of(FilterMatchJson.class),
                         BloomFilterCalls::query),
                 factory.route(
                         HttpMethod.DELETE,
                         "filters/{filter}",
                         AdminPermission.LOCK,
+                        ResponseType.of(RemovedJson.class),
                         BloomFilterCalls::remove));
     }
 
     private static void list(AdminRequest request, Coordination coordination) {
-        List<Map<String, Object>> items = new ArrayList<>();
-        coordination.filters().addCounts().forEach((name, added) -> items.add(toJson(name, added)));
-        request.respond(200, Map.of("items", items));
-    }
-
-    private static Map<String, Object> toJson(String name, long added) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("name", name);
-        fields.put("added", added);
-        return fields;
+        List<BloomFilterJson> items = new ArrayList<>();
+        coordination
+                .filters()
+                .addCounts()
+                .forEach((name, added) -> items.add(new BloomFilterJson(name, added)));
+        ListPager.of(BloomFilterJson.class, BloomFilterJson::name).respond(request, items);
     }
 
     private static void add(AdminRequest request, Coordination coordination) {
@@ -84,7 +87,8 @@ final class BloomFilterCalls {
                                                 if (added == null) {
                                                     respondUnavailable(request);
                                                 } else {
-                                                    request.respond(200, toJson(name, added));
+                                                    request.respond(
+                                                            200, new BloomFilterJson(name, added));
                                                 }
                                             }));
                 });
@@ -102,7 +106,7 @@ final class BloomFilterCalls {
             throws BadRequestException {
         boolean mayContain =
                 coordination.filters().mightContain(request.pathParam(0), request.query("key", ""));
-        request.respond(200, Map.of("mayHave", mayContain));
+        request.respond(200, new FilterMatchJson(mayContain));
     }
 
     private static void remove(AdminRequest request, Coordination coordination) {
@@ -115,7 +119,7 @@ final class BloomFilterCalls {
                                     if (removed == null) {
                                         respondUnavailable(request);
                                     } else {
-                                        request.respond(200, Map.of("removed", removed));
+                                        request.respond(200, new RemovedJson(removed));
                                     }
                                 }));
     }

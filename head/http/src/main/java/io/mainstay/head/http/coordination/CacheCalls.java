@@ -8,15 +8,15 @@ import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.JsonRequestBody;
+import io.mainstay.head.http.router.ListPager;
+import io.mainstay.head.http.router.ResponseType;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /// `/api/v1/coordination/caches`: shared caches, where one client loads a missing key while the
 /// others wait.
@@ -34,22 +34,42 @@ final class CacheCalls {
     List<AdminRoute> routes(CoordinationRouteFactory factory) {
         String entryPath = "caches/{cache}/{key}";
         return List.of(
-                factory.route(HttpMethod.GET, "caches", AdminPermission.READ, CacheCalls::list),
-                factory.route(HttpMethod.GET, entryPath, AdminPermission.LOCK, CacheCalls::peek),
                 factory.route(
-                        HttpMethod.POST, entryPath, AdminPermission.LOCK, CacheCalls::getOrLoad),
-                factory.route(HttpMethod.PUT, entryPath, AdminPermission.LOCK, CacheCalls::put),
+                        HttpMethod.GET,
+                        "caches",
+                        AdminPermission.READ,
+                        ResponseType.pageOf(CacheJson.class),
+                        CacheCalls::list),
                 factory.route(
-                        HttpMethod.DELETE, entryPath, AdminPermission.LOCK, CacheCalls::remove));
+                        HttpMethod.GET,
+                        entryPath,
+                        AdminPermission.LOCK,
+                        ResponseType.of(CachedValueJson.class),
+                        CacheCalls::peek),
+                factory.route(
+                        HttpMethod.POST,
+                        entryPath,
+                        AdminPermission.LOCK,
+                        ResponseType.oneOf(CachedValueJson.class, LoadTokenJson.class),
+                        CacheCalls::getOrLoad),
+                factory.route(
+                        HttpMethod.PUT,
+                        entryPath,
+                        AdminPermission.LOCK,
+                        ResponseType.of(StoredJson.class),
+                        CacheCalls::put),
+                factory.route(
+                        HttpMethod.DELETE,
+                        entryPath,
+                        AdminPermission.LOCK,
+                        ResponseType.of(RemovedJson.class),
+                        CacheCalls::remove));
     }
 
     private static void list(AdminRequest request, Coordination coordination) {
-        List<Map<String, Object>> items = new ArrayList<>();
-        coordination
-                .caches()
-                .sizes()
-                .forEach((name, keys) -> items.add(Map.of("name", name, "keys", keys)));
-        request.respond(200, Map.of("items", items));
+        List<CacheJson> items = new ArrayList<>();
+        coordination.caches().sizes().forEach((name, keys) -> items.add(new CacheJson(name, keys)));
+        ListPager.of(CacheJson.class, CacheJson::name).respond(request, items);
     }
 
     private static int parseTtlMs(JsonRequestBody body) throws BadRequestException {
@@ -60,19 +80,13 @@ final class CacheCalls {
                 DEFAULT_TTL_MS);
     }
 
-    private static void respondValue(AdminRequest request, @Nullable String text) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("value", text);
-        request.respond(200, fields);
-    }
-
     private static void peek(AdminRequest request, Coordination coordination) {
         LookupResult.Hit found =
                 coordination.caches().peek(request.pathParam(0), request.pathParam(1));
         if (found == null) {
             request.respondError(404, "not-cached", "key not found in the cache", "");
         } else {
-            respondValue(request, found.value());
+            request.respond(200, new CachedValueJson(found.value()));
         }
     }
 
@@ -96,8 +110,9 @@ final class CacheCalls {
 
     private static void onLookup(AdminRequest request, LookupResult found) {
         switch (found) {
-            case LookupResult.Hit(String text) -> respondValue(request, text);
-            case LookupResult.Miss(long token) -> request.respond(200, Map.of("load", "" + token));
+            case LookupResult.Hit(String text) -> request.respond(200, new CachedValueJson(text));
+            case LookupResult.Miss(long token) ->
+                    request.respond(200, new LoadTokenJson("" + token));
             case LookupResult.Busy _ ->
                     request.respondError(
                             409, "still-loading", "another client is still loading this key", "");
@@ -145,7 +160,7 @@ final class CacheCalls {
                                     ttlMs,
                                     request.onLoop(
                                             stored ->
-                                                    request.respond(200, Map.of("kept", stored))));
+                                                    request.respond(200, new StoredJson(stored))));
                 });
     }
 
@@ -160,7 +175,7 @@ final class CacheCalls {
                     request.onLoop(
                             removed -> {
                                 if (removed) {
-                                    request.respond(200, Map.of("removed", true));
+                                    request.respond(200, new RemovedJson(true));
                                 } else {
                                     request.respondError(
                                             503,
@@ -174,7 +189,7 @@ final class CacheCalls {
                     request.pathParam(0),
                     request.pathParam(1),
                     token,
-                    request.onLoop(released -> request.respond(200, Map.of("removed", released))));
+                    request.onLoop(released -> request.respond(200, new RemovedJson(released))));
         }
     }
 }

@@ -6,6 +6,7 @@ import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.ResponseType;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -29,11 +30,13 @@ record CoordinationRouteFactory(@Nullable CoordinationTrees trees) {
             HttpMethod method,
             String path,
             AdminPermission permission,
+            ResponseType response,
             CoordinationHandler handler) {
         return new AdminRoute(
                 method,
                 PATH + path,
                 permission,
+                response,
                 request -> {
                     int number =
                             request.query(

@@ -7,13 +7,14 @@ import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.ListPager;
+import io.mainstay.head.http.router.ResponseType;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -34,31 +35,51 @@ final class CoordinationSessionCalls {
 
     List<AdminRoute> routes(CoordinationRouteFactory factory) {
         return List.of(
-                factory.route(HttpMethod.GET, "sessions", AdminPermission.READ, this::list),
                 factory.route(
-                        HttpMethod.GET, "sessions/{session}", AdminPermission.READ, this::show));
+                        HttpMethod.GET,
+                        "sessions",
+                        AdminPermission.READ,
+                        ResponseType.pageOf(ClientSessionJson.class),
+                        this::list),
+                factory.route(
+                        HttpMethod.GET,
+                        "sessions/{session}",
+                        AdminPermission.READ,
+                        ResponseType.of(ClientSessionDetailsJson.class),
+                        this::show));
     }
 
     private void list(AdminRequest request, Coordination coordination) throws BadRequestException {
         int limit = request.query("limit", MAX_SESSIONS, MAX_SESSIONS);
-        var sessions = coordination.sessions();
-        List<Map<String, Object>> items =
-                sessions.stream()
+        List<SessionView> sessions =
+                coordination.sessions().stream()
                         .sorted(Comparator.comparingLong(SessionView::id))
-                        .limit(limit)
-                        .map(this::toJson)
                         .toList();
-        request.respond(200, Map.of("items", items, "total", sessions.size()));
+        ListPager<SessionView, ClientSessionJson> pager =
+                new ListPager<>(
+                        CoordinationSessionCalls::hexId,
+                        Map.of(
+                                "id",
+                                Comparator.comparingLong(SessionView::id),
+                                "timeoutMs",
+                                Comparator.comparingInt(SessionView::timeoutMs),
+                                "connections",
+                                Comparator.comparingInt(SessionView::generation)),
+                        this::toJson);
+        request.respond(200, pager.page(request, sessions, limit).withTotal(sessions.size()));
     }
 
-    private Map<String, Object> toJson(SessionView session) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("id", "0x" + Long.toHexString(session.id()));
-        fields.put("timeoutMs", session.timeoutMs());
-        fields.put("connections", session.generation());
+    private static String hexId(SessionView session) {
+        return "0x" + Long.toHexString(session.id());
+    }
+
+    private ClientSessionJson toJson(SessionView session) {
         ZooKeeperAdminCommands commands = serverCommands.get();
-        fields.put("client", commands == null ? "" : commands.clientAddress(session.id()));
-        return fields;
+        return new ClientSessionJson(
+                hexId(session),
+                session.timeoutMs(),
+                session.generation(),
+                commands == null ? "" : commands.clientAddress(session.id()));
     }
 
     /// Shows a session with its ephemeral znodes and the paths that it watches on this node.
@@ -66,7 +87,7 @@ final class CoordinationSessionCalls {
         String id = request.pathParam(0);
         SessionView session =
                 coordination.sessions().stream()
-                        .filter(candidate -> id.equals("0x" + Long.toHexString(candidate.id())))
+                        .filter(candidate -> id.equals(hexId(candidate)))
                         .findFirst()
                         .orElse(null);
         if (session == null) {
@@ -86,13 +107,14 @@ final class CoordinationSessionCalls {
                                                     watched.add(path);
                                                 }
                                             });
-                            Map<String, Object> fields = toJson(session);
-                            fields.put("znodeCount", paths.size());
-                            fields.put("znodes", paths.stream().limit(MAX_PATHS).toList());
-                            fields.put("watchCount", watched.size());
-                            fields.put(
-                                    "watches", watched.stream().sorted().limit(MAX_PATHS).toList());
-                            request.respond(200, fields);
+                            request.respond(
+                                    200,
+                                    new ClientSessionDetailsJson(
+                                            toJson(session),
+                                            paths.size(),
+                                            paths.stream().limit(MAX_PATHS).toList(),
+                                            watched.size(),
+                                            watched.stream().sorted().limit(MAX_PATHS).toList()));
                         }));
     }
 }

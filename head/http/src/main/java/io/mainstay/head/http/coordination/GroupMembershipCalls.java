@@ -7,13 +7,12 @@ import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.ResponseType;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 
 /// `/api/v1/coordination/groups`: lets clients with coordination (ZooKeeper) sessions join and
@@ -26,13 +25,22 @@ final class GroupMembershipCalls {
     List<AdminRoute> routes(CoordinationRouteFactory factory) {
         return List.of(
                 factory.route(
-                        HttpMethod.GET, "groups/{group}", AdminPermission.LOCK, this::listMembers),
+                        HttpMethod.GET,
+                        "groups/{group}",
+                        AdminPermission.LOCK,
+                        ResponseType.of(MembershipGroupJson.class),
+                        this::listMembers),
                 factory.route(
-                        HttpMethod.PUT, "groups/{group}", AdminPermission.LOCK, this::joinGroup),
+                        HttpMethod.PUT,
+                        "groups/{group}",
+                        AdminPermission.LOCK,
+                        ResponseType.of(GrantedJson.class),
+                        this::joinGroup),
                 factory.route(
                         HttpMethod.DELETE,
                         "groups/{group}",
                         AdminPermission.LOCK,
+                        ResponseType.of(ReleasedJson.class),
                         (request, coordination) ->
                                 PrefixedLocks.release(
                                         request, coordination, GROUP_PREFIX, "member")));
@@ -64,7 +72,9 @@ final class GroupMembershipCalls {
         int waitMs = request.query("waitMs", PrefixedLocks.MAX_WAIT_MS, PrefixedLocks.MAX_WAIT_MS);
         Consumer<@Nullable LockView> response =
                 request.onLoop(
-                        group -> request.respond(200, groupJson(request.pathParam(0), group)));
+                        group ->
+                                request.respond(
+                                        200, MembershipGroupJson.of(request.pathParam(0), group)));
         coordination
                 .locks()
                 .await(
@@ -72,26 +82,5 @@ final class GroupMembershipCalls {
                         group -> LockAndCounterCalls.hasChangedAfter(group, after),
                         waitMs,
                         response);
-    }
-
-    private static Map<String, Object> groupJson(String name, @Nullable LockView group) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("name", name);
-        fields.put("changed", group == null ? 0 : group.lastChangeToken());
-        fields.put(
-                "members",
-                group == null
-                        ? List.of()
-                        : group.held().stream().map(GroupMembershipCalls::memberJson).toList());
-        return fields;
-    }
-
-    private static Map<String, Object> memberJson(LockView.Holder holding) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("member", holding.holder());
-        fields.put("session", "0x" + Long.toHexString(holding.session()));
-        fields.put("token", holding.token());
-        fields.put("data", holding.data());
-        return fields;
     }
 }

@@ -6,13 +6,12 @@ import io.mainstay.coordination.api.IdSpan;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.ResponseType;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /// `/api/v1/coordination/ids`: generates unique, time-ordered Snowflake ids.
 final class IdCalls {
@@ -22,7 +21,12 @@ final class IdCalls {
 
     List<AdminRoute> routes(CoordinationRouteFactory factory) {
         return List.of(
-                factory.route(HttpMethod.POST, "ids", AdminPermission.LOCK, IdCalls::generate));
+                factory.route(
+                        HttpMethod.POST,
+                        "ids",
+                        AdminPermission.LOCK,
+                        ResponseType.oneOf(IdsJson.class, IdSpanJson.class),
+                        IdCalls::generate));
     }
 
     /// Responds with ids as strings, because many languages cannot parse them as JSON numbers
@@ -49,18 +53,14 @@ final class IdCalls {
             respondUnavailable(request);
             return;
         }
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("worker", span.worker());
-        fields.put("fromMs", span.fromMs());
-        fields.put("untilMs", span.untilMs());
-        request.respond(200, fields);
+        request.respond(200, new IdSpanJson(span.worker(), span.fromMs(), span.untilMs()));
     }
 
     private static void respondIds(AdminRequest request, @Nullable List<Long> ids) {
         if (ids == null) {
             respondUnavailable(request);
         } else {
-            request.respond(200, Map.of("ids", ids.stream().map(String::valueOf).toList()));
+            request.respond(200, new IdsJson(ids.stream().map(String::valueOf).toList()));
         }
     }
 

@@ -4,21 +4,21 @@ import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.LockOutcome;
 import io.mainstay.coordination.api.LockRequest;
 import io.mainstay.coordination.api.LockView;
-import io.mainstay.coordination.api.LockView.Holder;
 import io.mainstay.coordination.api.SessionOutcome;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.EmptyJson;
+import io.mainstay.head.http.router.ListPager;
+import io.mainstay.head.http.router.ResponseType;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -36,27 +36,66 @@ final class LockAndCounterCalls {
 
     List<AdminRoute> routes(CoordinationRouteFactory factory) {
         return List.of(
-                factory.route(HttpMethod.POST, "sessions", AdminPermission.LOCK, this::openSession),
+                factory.route(
+                        HttpMethod.POST,
+                        "sessions",
+                        AdminPermission.LOCK,
+                        ResponseType.of(OpenedSessionJson.class),
+                        this::openSession),
                 factory.route(
                         HttpMethod.PUT,
                         "sessions/{session}",
                         AdminPermission.LOCK,
+                        ResponseType.of(EmptyJson.class),
                         this::heartbeat),
                 factory.route(
                         HttpMethod.DELETE,
                         "sessions/{session}",
                         AdminPermission.LOCK,
+                        ResponseType.of(EmptyJson.class),
                         this::closeSession),
-                factory.route(HttpMethod.GET, "locks", AdminPermission.READ, this::list),
-                factory.route(HttpMethod.GET, "locks/{lock}", AdminPermission.LOCK, this::show),
-                factory.route(HttpMethod.PUT, "locks/{lock}", AdminPermission.LOCK, this::acquire),
                 factory.route(
-                        HttpMethod.DELETE, "locks/{lock}", AdminPermission.LOCK, this::release),
-                factory.route(HttpMethod.GET, "counters", AdminPermission.READ, this::listCounters),
+                        HttpMethod.GET,
+                        "locks",
+                        AdminPermission.READ,
+                        ResponseType.pageOf(LockJson.class),
+                        this::list),
                 factory.route(
-                        HttpMethod.GET, "counters/{counter}", AdminPermission.LOCK, this::counter),
+                        HttpMethod.GET,
+                        "locks/{lock}",
+                        AdminPermission.LOCK,
+                        ResponseType.of(LockJson.class),
+                        this::show),
                 factory.route(
-                        HttpMethod.POST, "counters/{counter}", AdminPermission.LOCK, this::add));
+                        HttpMethod.PUT,
+                        "locks/{lock}",
+                        AdminPermission.LOCK,
+                        ResponseType.of(GrantedJson.class),
+                        this::acquire),
+                factory.route(
+                        HttpMethod.DELETE,
+                        "locks/{lock}",
+                        AdminPermission.LOCK,
+                        ResponseType.of(ReleasedJson.class),
+                        this::release),
+                factory.route(
+                        HttpMethod.GET,
+                        "counters",
+                        AdminPermission.READ,
+                        ResponseType.pageOf(CounterJson.class),
+                        this::listCounters),
+                factory.route(
+                        HttpMethod.GET,
+                        "counters/{counter}",
+                        AdminPermission.LOCK,
+                        ResponseType.of(CounterJson.class),
+                        this::counter),
+                factory.route(
+                        HttpMethod.POST,
+                        "counters/{counter}",
+                        AdminPermission.LOCK,
+                        ResponseType.of(CounterJson.class),
+                        this::add));
     }
 
     private void openSession(AdminRequest request, Coordination coordination) {
@@ -78,12 +117,11 @@ final class LockAndCounterCalls {
 
     private static void onSessionOpened(AdminRequest request, SessionOutcome outcome) {
         switch (outcome) {
-            case SessionOutcome.Open open -> {
-                Map<String, Object> fields = new LinkedHashMap<>();
-                fields.put("session", CoordinationSessionKey.encode(open));
-                fields.put("timeoutMs", open.timeoutMs());
-                request.respond(201, fields);
-            }
+            case SessionOutcome.Open open ->
+                    request.respond(
+                            201,
+                            new OpenedSessionJson(
+                                    CoordinationSessionKey.encode(open), open.timeoutMs()));
             case SessionOutcome.Expired _ ->
                     request.respondError(503, "expired", "the session has expired", "");
             case SessionOutcome.Unavailable(String reason) ->
@@ -104,7 +142,7 @@ final class LockAndCounterCalls {
 
     private static void onHeartbeat(AdminRequest request, boolean alive) {
         if (alive) {
-            request.respond(200, Map.of());
+            request.respond(200, new EmptyJson());
         } else {
             request.respondError(
                     503,
@@ -122,36 +160,16 @@ final class LockAndCounterCalls {
                 key ->
                         coordination.terminateSession(
                                 key.session(),
-                                request.onLoop(ended -> request.respond(200, Map.of()))));
+                                request.onLoop(ended -> request.respond(200, new EmptyJson()))));
     }
 
     private void list(AdminRequest request, Coordination coordination) {
-        List<Map<String, Object>> items =
+        List<LockJson> items =
                 coordination.locks().locks().stream()
                         .sorted(Comparator.comparing(LockView::name))
-                        .map(LockAndCounterCalls::toJson)
+                        .map(LockJson::of)
                         .toList();
-        request.respond(200, Map.of("items", items));
-    }
-
-    private static Map<String, Object> toJson(LockView lock) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("name", lock.name());
-        fields.put("of", lock.totalPermits());
-        fields.put("held", lock.held().stream().map(LockAndCounterCalls::toJson).toList());
-        fields.put("waiting", lock.waiting().stream().map(LockAndCounterCalls::toJson).toList());
-        fields.put("changed", lock.lastChangeToken());
-        return fields;
-    }
-
-    private static Map<String, Object> toJson(Holder holding) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("holder", holding.holder());
-        fields.put("session", "0x" + Long.toHexString(holding.session()));
-        fields.put("permits", holding.permits());
-        fields.put("token", holding.token());
-        fields.put("data", holding.data());
-        return fields;
+        ListPager.of(LockJson.class, LockJson::name).respond(request, items);
     }
 
     /// Shows a lock. With `changedAfter`, waits until the lock has changed since that token.
@@ -164,7 +182,7 @@ final class LockAndCounterCalls {
                         lock ->
                                 request.respond(
                                         200,
-                                        toJson(
+                                        LockJson.of(
                                                 lock == null
                                                         ? new LockView(
                                                                 name, 0, List.of(), List.of(), 0)
@@ -242,9 +260,9 @@ final class LockAndCounterCalls {
 
     static void respond(AdminRequest request, LockOutcome outcome) {
         switch (outcome) {
-            case LockOutcome.Granted(long token) -> request.respond(200, Map.of("token", token));
-            case LockOutcome.Released _ -> request.respond(200, Map.of("released", true));
-            case LockOutcome.NotHeld _ -> request.respond(200, Map.of("released", false));
+            case LockOutcome.Granted(long token) -> request.respond(200, new GrantedJson(token));
+            case LockOutcome.Released _ -> request.respond(200, new ReleasedJson(true));
+            case LockOutcome.NotHeld _ -> request.respond(200, new ReleasedJson(false));
             case LockOutcome.Busy _ ->
                     request.respondError(
                             409,
@@ -280,17 +298,10 @@ final class LockAndCounterCalls {
     }
 
     private void listCounters(AdminRequest request, Coordination coordination) {
-        List<Map<String, Object>> items = new ArrayList<>();
+        List<CounterJson> items = new ArrayList<>();
         new TreeMap<>(coordination.locks().counters())
-                .forEach((name, value) -> items.add(counter(name, value)));
-        request.respond(200, Map.of("items", items));
-    }
-
-    private static Map<String, Object> counter(String name, long value) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("name", name);
-        fields.put("value", value);
-        return fields;
+                .forEach((name, value) -> items.add(new CounterJson(name, value)));
+        ListPager.of(CounterJson.class, CounterJson::name).respond(request, items);
     }
 
     /// Shows a counter. With `atMost`, waits until the counter is at or below that value, like a
@@ -351,7 +362,7 @@ final class LockAndCounterCalls {
             request.respondError(
                     503, "UNAVAILABLE", "the counter is temporarily unavailable for writes", "");
         } else {
-            request.respond(200, counter(name, value));
+            request.respond(200, new CounterJson(name, value));
         }
     }
 }

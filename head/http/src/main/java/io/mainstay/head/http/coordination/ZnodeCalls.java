@@ -17,6 +17,7 @@ import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.JsonRequestBody;
+import io.mainstay.head.http.router.ResponseType;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -27,9 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /// `/api/v1/coordination/znodes`: lets operators read and change the tree that ZooKeeper clients
 /// use. ACLs do not apply to these requests.
@@ -48,9 +47,24 @@ final class ZnodeCalls {
 
     List<AdminRoute> routes(CoordinationRouteFactory factory) {
         return List.of(
-                factory.route(HttpMethod.GET, "znodes", AdminPermission.READ, this::show),
-                factory.route(HttpMethod.PUT, "znodes", AdminPermission.CHANGE, this::put),
-                factory.route(HttpMethod.DELETE, "znodes", AdminPermission.CHANGE, this::delete));
+                factory.route(
+                        HttpMethod.GET,
+                        "znodes",
+                        AdminPermission.READ,
+                        ResponseType.of(ZnodeJson.class),
+                        this::show),
+                factory.route(
+                        HttpMethod.PUT,
+                        "znodes",
+                        AdminPermission.CHANGE,
+                        ResponseType.of(ChangedZnodesJson.class),
+                        this::put),
+                factory.route(
+                        HttpMethod.DELETE,
+                        "znodes",
+                        AdminPermission.CHANGE,
+                        ResponseType.of(ChangedZnodesJson.class),
+                        this::delete));
     }
 
     /// Room for the largest znode in Base64, and the JSON around it.
@@ -77,54 +91,28 @@ final class ZnodeCalls {
             respondNoNode(request, path);
             return;
         }
-        Map<String, Object> fields = toJson(path, node);
-        fields.put("watchers", coordination.watches().count(path));
-        fields.put("access", node.acl().entries().stream().map(ZnodeCalls::access).toList());
         byte[] data = node.data();
         String text = data == null ? null : decodeUtf8(data);
-        if (text != null) {
-            fields.put("text", text);
-        } else if (data != null) {
-            fields.put("base64", Base64.getEncoder().encodeToString(data));
-        }
-        List<Map<String, Object>> children = new ArrayList<>();
+        String base64 =
+                data == null || text != null ? null : Base64.getEncoder().encodeToString(data);
+        List<ZnodeSummaryJson> children = new ArrayList<>();
         node.children()
                 .forEachAfter(
                         after,
                         limit,
-                        child -> children.add(toJson(ZnodePath.child(path, child.name()), child)));
-        fields.put("items", children);
-        request.respond(200, fields);
-    }
-
-    static Map<String, Object> toJson(String path, Znode node) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("path", path);
-        fields.put("bytes", node.dataLength());
-        fields.put("children", node.children().size());
-        fields.put("version", node.version());
-        fields.put("createdMs", node.ctimeMs());
-        fields.put("changedMs", node.mtimeMs());
-        fields.put("czxid", node.czxid());
-        fields.put("mzxid", node.mzxid());
-        if (node.session() != 0) {
-            fields.put("session", "0x" + Long.toHexString(node.session()));
-        }
-        if (node.isContainer()) {
-            fields.put("container", true);
-        }
-        if (node.ttlMs() > 0) {
-            fields.put("ttlMs", node.ttlMs());
-        }
-        return fields;
-    }
-
-    static Map<String, Object> access(Acl acl) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("permissions", acl.permissions());
-        fields.put("scheme", acl.identity().scheme());
-        fields.put("id", acl.identity().id());
-        return fields;
+                        child ->
+                                children.add(
+                                        ZnodeSummaryJson.of(
+                                                ZnodePath.child(path, child.name()), child)));
+        request.respond(
+                200,
+                new ZnodeJson(
+                        ZnodeSummaryJson.of(path, node),
+                        coordination.watches().count(path),
+                        node.acl().entries().stream().map(AclEntryJson::of).toList(),
+                        text,
+                        base64,
+                        children));
     }
 
     /// Returns `null` if the bytes are not valid UTF-8.
@@ -284,7 +272,7 @@ final class ZnodeCalls {
     private static void respond(AdminRequest request, String path, WriteOutcome outcome) {
         CoordinationError error = firstError(outcome);
         if (error == null) {
-            request.respond(200, Map.of("path", path, "changes", outcome.results().size()));
+            request.respond(200, new ChangedZnodesJson(path, outcome.results().size()));
             return;
         }
         switch (error) {

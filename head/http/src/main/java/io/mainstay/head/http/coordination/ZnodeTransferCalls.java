@@ -12,13 +12,11 @@ import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.JsonRequestBody;
+import io.mainstay.head.http.router.ResponseType;
 import io.vertx.core.http.HttpMethod;
 
 import java.util.ArrayList;
-import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 
 /// `/api/v1/coordination/znodes/import` and `/export`: transfers znodes in bulk, with their full
@@ -40,9 +38,14 @@ final class ZnodeTransferCalls {
                         HttpMethod.POST,
                         "znodes/import",
                         AdminPermission.CHANGE,
+                        ResponseType.of(ImportedZnodesJson.class),
                         this::importBatch),
                 factory.route(
-                        HttpMethod.POST, "znodes/export", AdminPermission.READ, this::export));
+                        HttpMethod.POST,
+                        "znodes/export",
+                        AdminPermission.READ,
+                        ResponseType.of(ExportedZnodesJson.class),
+                        this::export));
     }
 
     private void importBatch(AdminRequest request, Coordination coordination) {
@@ -101,7 +104,7 @@ final class ZnodeTransferCalls {
                 outcome instanceof ImportOutcome.Imported ? "done" : "rejected");
         switch (outcome) {
             case ImportOutcome.Imported(long zxid) ->
-                    request.respond(200, Map.of("imported", count, "zxid", zxid));
+                    request.respond(200, new ImportedZnodesJson(count, zxid));
             case ImportOutcome.Rejected(String reason) ->
                     request.respondError(409, "REJECTED", reason, "");
             case ImportOutcome.Unavailable(String reason) ->
@@ -144,8 +147,8 @@ final class ZnodeTransferCalls {
                 });
     }
 
-    private static Map<String, Object> page(Coordination coordination, String path, String after) {
-        List<Map<String, Object>> items = new ArrayList<>();
+    private static ExportedZnodesJson page(Coordination coordination, String path, String after) {
+        List<ExportedZnodeJson> items = new ArrayList<>();
         Znode root = coordination.tree().find(path);
         if (root != null) {
             TreeCursor cursor =
@@ -157,24 +160,10 @@ final class ZnodeTransferCalls {
                     node != null && items.size() < MAX_ZNODES && bytes < PAGE_BYTES;
                     node = cursor.next()) {
                 String currentPath = cursor.path();
-                items.add(toJson(currentPath, node));
+                items.add(ExportedZnodeJson.of(currentPath, node));
                 bytes += (long) currentPath.length() + node.dataLength();
             }
         }
-        return Map.of("items", items, "maxRequestBytes", coordination.limits().requestBytes());
-    }
-
-    private static Map<String, Object> toJson(String path, Znode node) {
-        Map<String, Object> fields = new LinkedHashMap<>(ZnodeCalls.toJson(path, node));
-        fields.keySet().removeAll(List.of("bytes", "children"));
-        fields.put("pzxid", node.pzxid());
-        fields.put("aclVersion", node.aclVersion());
-        fields.put("childrenCreated", node.createdChildren());
-        fields.put("access", node.acl().entries().stream().map(ZnodeCalls::access).toList());
-        byte[] data = node.data();
-        if (data != null) {
-            fields.put("base64", Base64.getEncoder().encodeToString(data));
-        }
-        return fields;
+        return new ExportedZnodesJson(items, coordination.limits().requestBytes());
     }
 }

@@ -4,6 +4,7 @@ import io.mainstay.head.base.ZooKeeperAdminCommands;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.ResponseType;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -25,17 +26,23 @@ final class ZooKeeperAdminServerCalls {
 
     List<AdminRoute> routes() {
         return List.of(
-                new AdminRoute(HttpMethod.GET, "/commands", AdminPermission.READ, this::list),
+                new AdminRoute(
+                        HttpMethod.GET,
+                        "/commands",
+                        AdminPermission.READ,
+                        ResponseType.of(ServerCommandsJson.class),
+                        this::list),
                 new AdminRoute(
                         HttpMethod.GET,
                         "/commands/{command}",
                         AdminPermission.READ,
+                        ResponseType.OTHER,
                         this::execute));
     }
 
     private void list(AdminRequest request) {
         ZooKeeperAdminCommands service = commands.get();
-        request.respond(200, Map.of("commands", service == null ? List.of() : service.names()));
+        request.respond(200, new ServerCommandsJson(service == null ? List.of() : service.names()));
     }
 
     /// Runs a command. Results and errors use ZooKeeper's format.
@@ -47,9 +54,9 @@ final class ZooKeeperAdminServerCalls {
             response = new LinkedHashMap<>();
             response.put("command", name);
             response.put("error", "Unknown command: " + name);
-            request.respond(404, response);
+            request.respondUntyped(404, response);
         } else {
-            request.respond(response.get("error") == null ? 200 : 503, response);
+            request.respondUntyped(response.get("error") == null ? 200 : 503, response);
         }
     }
 }

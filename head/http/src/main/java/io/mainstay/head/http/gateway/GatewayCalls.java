@@ -11,6 +11,7 @@ import io.mainstay.gateway.filter.LocalRateLimiter;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.plan.GatewayLimits;
 import io.mainstay.gateway.plan.RouteDefinition;
+import io.mainstay.gateway.route.Route;
 import io.mainstay.gateway.route.RouteExplanation;
 import io.mainstay.gateway.route.Router;
 import io.mainstay.head.http.router.AdminAuditLog;
@@ -18,7 +19,10 @@ import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.ErrorJson;
 import io.mainstay.head.http.router.ListPager;
+import io.mainstay.head.http.router.Page;
+import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.head.web.RequestBodyReader;
 import io.mainstay.platform.Clock;
 import io.mainstay.registry.api.InstanceKey;
@@ -59,39 +63,73 @@ final class GatewayCalls {
 
     List<AdminRoute> routes() {
         return List.of(
-                route(HttpMethod.GET, ROUTES, AdminPermission.READ, GatewayCalls::list),
-                route(HttpMethod.GET, ROUTE, AdminPermission.READ, GatewayCalls::show),
-                route(HttpMethod.PUT, ROUTE, AdminPermission.CHANGE, GatewayCalls::put),
-                route(HttpMethod.DELETE, ROUTE, AdminPermission.CHANGE, GatewayCalls::delete),
+                route(
+                        HttpMethod.GET,
+                        ROUTES,
+                        AdminPermission.READ,
+                        ResponseType.of(RouteListJson.class),
+                        GatewayCalls::list),
+                route(
+                        HttpMethod.GET,
+                        ROUTE,
+                        AdminPermission.READ,
+                        ResponseType.of(RouteDetailsJson.class),
+                        GatewayCalls::show),
+                route(
+                        HttpMethod.PUT,
+                        ROUTE,
+                        AdminPermission.CHANGE,
+                        ResponseType.of(ChangedRoutesJson.class),
+                        GatewayCalls::put),
+                route(
+                        HttpMethod.DELETE,
+                        ROUTE,
+                        AdminPermission.CHANGE,
+                        ResponseType.of(ChangedRoutesJson.class),
+                        GatewayCalls::delete),
                 route(
                         HttpMethod.POST,
                         "/api/v1/gateway/import",
                         AdminPermission.CHANGE,
+                        ResponseType.oneOf(ChangedRoutesJson.class, CheckedRoutesJson.class),
                         GatewayCalls::importFile),
                 route(
                         HttpMethod.POST,
                         "/api/v1/gateway/explain",
                         AdminPermission.READ,
+                        ResponseType.of(RouteExplanationJson.class),
                         this::explain),
                 route(
                         HttpMethod.GET,
                         "/api/v1/gateway/policies/{service}",
                         AdminPermission.READ,
+                        ResponseType.of(CallPolicyJson.class),
                         GatewayCalls::showCallPolicy),
-                route(HttpMethod.GET, VERSIONS, AdminPermission.READ, GatewayCalls::listVersions),
+                route(
+                        HttpMethod.GET,
+                        VERSIONS,
+                        AdminPermission.READ,
+                        ResponseType.pageOf(RouteVersionJson.class),
+                        GatewayCalls::listVersions),
                 route(
                         HttpMethod.POST,
                         VERSIONS + "/{revision}",
                         AdminPermission.CHANGE,
+                        ResponseType.of(ChangedRoutesJson.class),
                         GatewayCalls::restore));
     }
 
     private AdminRoute route(
-            HttpMethod method, String path, AdminPermission permission, GatewayHandler handler) {
+            HttpMethod method,
+            String path,
+            AdminPermission permission,
+            ResponseType response,
+            GatewayHandler handler) {
         return new AdminRoute(
                 method,
                 path,
                 permission,
+                response,
                 request -> {
                     Gateway service = gateway;
                     if (service == null) {
@@ -104,7 +142,7 @@ final class GatewayCalls {
     }
 
     /// The `name` filter searches a route's id, URI and predicates.
-    private static ListPager<io.mainstay.gateway.route.Route> paging(RouteRedactor redactor) {
+    private static ListPager<Route, RouteSummaryJson> paging(RouteRedactor redactor) {
         return new ListPager<>(
                 route ->
                         String.join(
@@ -114,7 +152,7 @@ final class GatewayCalls {
                                 route.definition().predicates().toString()),
                 Map.of(
                         "id",
-                        Comparator.comparing(io.mainstay.gateway.route.Route::id),
+                        Comparator.comparing(Route::id),
                         "requests",
                         Comparator.comparingLong(route -> route.metrics().requests()),
                         "serverErrors",
@@ -123,20 +161,16 @@ final class GatewayCalls {
                         Comparator.comparingLong(route -> route.metrics().inFlight()),
                         "p99Ms",
                         Comparator.comparingDouble(route -> route.metrics().percentileMs(0.99))),
-                route -> GatewayJson.summary(route, redactor));
+                route -> RouteSummaryJson.of(route, redactor));
     }
 
     private static void list(AdminRequest request, Gateway gateway) throws BadRequestException {
         var router = gateway.router();
-        paging(RouteRedactor.of(request.principal()))
-                .respond(
-                        request,
-                        router.routes(),
-                        Map.of(
-                                "revision",
-                                router.revision(),
-                                "totals",
-                                GatewayJson.totals(router.routes())));
+        Page<RouteSummaryJson> page =
+                paging(RouteRedactor.of(request.principal())).page(request, router.routes());
+        request.respond(
+                200,
+                new RouteListJson(router.revision(), RouteTotalsJson.of(router.routes()), page));
     }
 
     private static void show(AdminRequest request, Gateway gateway) {
@@ -148,7 +182,7 @@ final class GatewayCalls {
                         route ->
                                 request.respond(
                                         200,
-                                        GatewayJson.details(
+                                        RouteDetailsJson.of(
                                                 route, RouteRedactor.of(request.principal()))),
                         () ->
                                 request.respondError(
@@ -179,7 +213,7 @@ final class GatewayCalls {
         request.readBody(
                 MAX_ROUTE_BYTES,
                 body -> {
-                    RouteDefinition route = GatewayJson.parseRoute(id, body);
+                    RouteDefinition route = GatewayBodyParser.parseRoute(id, body);
                     respond(
                             request,
                             gateway.put(route, change(request, "route " + id, "")),
@@ -198,14 +232,12 @@ final class GatewayCalls {
     }
 
     private static void listVersions(AdminRequest request, Gateway gateway) {
-        request.respond(
-                200,
-                Map.of(
-                        "items",
-                        gateway.versions().reversed().stream()
-                                .filter(version -> version.revision() > 0)
-                                .map(GatewayJson::version)
-                                .toList()));
+        List<RouteVersionJson> items =
+                gateway.versions().reversed().stream()
+                        .filter(version -> version.revision() > 0)
+                        .map(RouteVersionJson::of)
+                        .toList();
+        ListPager.of(RouteVersionJson.class, RouteVersionJson::what).respond(request, items);
     }
 
     private static void restore(AdminRequest request, Gateway gateway) throws BadRequestException {
@@ -279,15 +311,8 @@ final class GatewayCalls {
         if (dryRun) {
             request.respond(
                     200,
-                    Map.of(
-                            "routes",
-                            parsed.routesInFile(),
-                            "problems",
-                            problems,
-                            "notes",
-                            notes,
-                            "profiles",
-                            parsed.profiles()));
+                    new CheckedRoutesJson(
+                            parsed.routesInFile(), problems, notes, parsed.profiles()));
         } else if (!problems.isEmpty()) {
             respondRejected(request, 400, "routes", problems);
         } else {
@@ -317,7 +342,7 @@ final class GatewayCalls {
                         result -> {
                             switch (result) {
                                 case GatewayOutcome.Done done ->
-                                        request.respond(200, GatewayJson.changeResult(done, notes));
+                                        request.respond(200, ChangedRoutesJson.of(done, notes));
                                 case GatewayOutcome.Rejected(var reason, List<String> problems) ->
                                         respondRejected(
                                                 request, status(reason), reason.name(), problems);
@@ -351,12 +376,7 @@ final class GatewayCalls {
     private static void respondRejected(
             AdminRequest request, int status, String code, List<String> problems) {
         String more = problems.size() > 1 ? " (and " + (problems.size() - 1) + " more)" : "";
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("code", code);
-        fields.put("message", problems.getFirst() + more);
-        fields.put("allowed", "");
-        fields.put("problems", problems);
-        request.respond(status, fields);
+        request.respondError(status, new ErrorJson(code, problems.getFirst() + more, "", problems));
     }
 
     private boolean isRegistered(String service) {
@@ -369,7 +389,7 @@ final class GatewayCalls {
         request.readBody(
                 MAX_ROUTE_BYTES,
                 body -> {
-                    GatewayRequest simulated = GatewayJson.parseRequest(body, clock.wallMs());
+                    GatewayRequest simulated = GatewayBodyParser.parseRequest(body, clock.wallMs());
                     RouteExplanation explanation =
                             RouteExplanation.of(
                                     gateway.router(),
@@ -378,7 +398,7 @@ final class GatewayCalls {
                                     this::isRegistered);
                     request.respond(
                             200,
-                            GatewayJson.explanation(
+                            RouteExplanationJson.of(
                                     explanation, RouteRedactor.of(request.principal())));
                 });
     }

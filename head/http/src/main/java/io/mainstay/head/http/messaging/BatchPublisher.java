@@ -13,7 +13,6 @@ import io.mainstay.messaging.api.VhostView;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /// Publishes a batch of messages in order. One invalid message fails the whole request before
@@ -100,13 +99,7 @@ final class BatchPublisher {
     private void completeOne() {
         if (--pending == 0) {
             session.close();
-            request.respond(
-                    200,
-                    Map.of(
-                            "published", published,
-                            "unrouted", unrouted,
-                            "refused", rejected,
-                            "unknown", unknown));
+            request.respond(200, new PublishedBatchJson(published, unrouted, rejected, unknown));
         }
     }
 }

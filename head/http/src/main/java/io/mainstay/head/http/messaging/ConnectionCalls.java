@@ -6,6 +6,7 @@ import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.ListPager;
+import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.head.web.CounterRateTracker;
 import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
 import io.mainstay.messaging.api.ClientConnections.ClientConnection;
@@ -22,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -41,12 +41,12 @@ final class ConnectionCalls {
             List.of("connection_name", "product");
 
     private final CounterRateTracker rates;
-    private final ListPager<ClientConnection> connections;
-    private final ListPager<Channel> channels;
-    private final ListPager<Consumer> consumers;
+    private final ListPager<ClientConnection, ConnectionJson> connections;
+    private final ListPager<Channel, ChannelJson> channels;
+    private final ListPager<Consumer, ConsumerJson> consumers;
 
     private record Channel(
-            ClientConnection findConnection, ConnectionInfo connectionInfo, ChannelInfo info) {}
+            ClientConnection connection, ConnectionInfo connectionInfo, ChannelInfo info) {}
 
     private record Consumer(Channel channel, ConsumerInfo info, Messaging messaging) {}
 
@@ -65,7 +65,7 @@ final class ConnectionCalls {
                                 Comparator.comparingInt(c -> c.channels().size()),
                                 "connectedAtMs",
                                 Comparator.comparingLong(c -> c.info().connectedAtMs())),
-                        this::toJson);
+                        connection -> ConnectionJson.of(connection, rates));
         this.channels =
                 new ListPager<>(
                         channel -> channel.info.name() + " " + channel.connectionInfo.user(),
@@ -111,26 +111,31 @@ final class ConnectionCalls {
                         HttpMethod.GET,
                         BASE + "connections",
                         AdminPermission.READ,
+                        ResponseType.pageOf(ConnectionJson.class),
                         withAllConnections(this::list)),
                 support.route(
                         HttpMethod.GET,
                         CONNECTION,
                         AdminPermission.READ,
+                        ResponseType.of(ConnectionDetailsJson.class),
                         withAllConnections(this::show)),
                 support.route(
                         HttpMethod.DELETE,
                         CONNECTION,
                         AdminPermission.CHANGE,
+                        ResponseType.of(ChangedTopologyJson.class),
                         withAllConnections(ConnectionCalls::close)),
                 support.route(
                         HttpMethod.DELETE,
                         CONNECTION + "/channels/{channel}",
                         AdminPermission.CHANGE,
+                        ResponseType.of(ChangedTopologyJson.class),
                         withAllConnections(ConnectionCalls::closeChannel)),
                 support.route(
                         HttpMethod.GET,
                         BASE + "channels",
                         AdminPermission.READ,
+                        ResponseType.pageOf(ChannelJson.class),
                         withAllConnections(
                                 (request, messaging, all) ->
                                         channels.respond(
@@ -139,6 +144,7 @@ final class ConnectionCalls {
                         HttpMethod.GET,
                         BASE + "consumers",
                         AdminPermission.READ,
+                        ResponseType.pageOf(ConsumerJson.class),
                         withAllConnections(this::consumers)));
     }
 
@@ -210,28 +216,12 @@ final class ConnectionCalls {
     private void show(AdminRequest request, Messaging messaging, List<ClientConnection> all) {
         ClientConnection connection = findConnection(request, all);
         if (connection != null) {
-            Map<String, @Nullable Object> fields = toJson(connection);
-            ConnectionInfo info = connection.info();
-            fields.put("clientProperties", AdminFieldTableJson.toJson(info.clientProperties()));
-            fields.put("authMechanism", info.authMechanism());
-            fields.put("channelMax", info.channelMax());
-            fields.put("frameMax", info.frameMax());
-            fields.put("heartbeatSeconds", info.heartbeatSeconds());
-            fields.put(
-                    "channelItems",
-                    channels(connection)
-                            .map(
-                                    channel -> {
-                                        Map<String, @Nullable Object> each = toJson(channel);
-                                        each.put(
-                                                "consumerItems",
-                                                consumers(channel, messaging)
-                                                        .map(ConnectionCalls::toJson)
-                                                        .toList());
-                                        return each;
-                                    })
-                            .toList());
-            request.respond(200, fields);
+            List<ChannelDetailsJson> details =
+                    channels(connection).map(channel -> toDetails(channel, messaging)).toList();
+            request.respond(
+                    200,
+                    ConnectionDetailsJson.of(
+                            ConnectionJson.of(connection, rates), connection.info(), details));
         }
     }
 
@@ -246,7 +236,7 @@ final class ConnectionCalls {
                             .formatted(connection.info().name(), connection.info().user()),
                     reason);
             connection.close(reason);
-            request.respond(200, Map.of("changed", true));
+            request.respond(200, new ChangedTopologyJson(true));
         }
     }
 
@@ -276,7 +266,7 @@ final class ConnectionCalls {
         } else {
             AdminAuditLog.log(request.principal(), "closing of channel " + channel.name(), reason);
             connection.closeChannel(channel.number(), reason);
-            request.respond(200, Map.of("changed", true));
+            request.respond(200, new ChangedTopologyJson(true));
         }
     }
 
@@ -289,7 +279,7 @@ final class ConnectionCalls {
         return reason;
     }
 
-    private static String clientName(FieldTable properties) {
+    static String clientName(FieldTable properties) {
         for (String name : CLIENT_NAME_PROPERTIES) {
             if (properties.get(name) instanceof String text && !text.isEmpty()) {
                 return text;
@@ -298,47 +288,14 @@ final class ConnectionCalls {
         return "";
     }
 
-    private Map<String, @Nullable Object> toJson(ClientConnection connection) {
-        ConnectionInfo info = connection.info();
-        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        fields.put("id", connection.id());
-        fields.put("node", connection.node());
-        fields.put("name", info.name());
-        fields.put("client", clientName(info.clientProperties()));
-        fields.put("user", info.user());
-        fields.put("vhost", info.vhost());
-        fields.put("protocol", info.protocol());
-        fields.put("tls", info.tls());
-        fields.put("state", info.state());
-        fields.put("connectedAtMs", info.connectedAtMs());
-        fields.put("channels", connection.channels().size());
-        fields.put("bytesIn", info.bytesIn());
-        fields.put("bytesOut", info.bytesOut());
-        fields.put("bytesInRate", rates.rate("in " + connection.id(), info.bytesIn()));
-        fields.put("bytesOutRate", rates.rate("out " + connection.id(), info.bytesOut()));
-        return fields;
+    private static ChannelDetailsJson toDetails(Channel channel, Messaging messaging) {
+        return new ChannelDetailsJson(
+                toJson(channel),
+                consumers(channel, messaging).map(ConnectionCalls::toJson).toList());
     }
 
-    private static Map<String, @Nullable Object> toJson(Channel channel) {
-        ChannelInfo info = channel.info;
-        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        fields.put("connection", channel.findConnection.id());
-        fields.put("number", info.number());
-        fields.put("name", info.name());
-        fields.put("user", channel.connectionInfo.user());
-        fields.put("vhost", channel.connectionInfo.vhost());
-        fields.put("state", info.state());
-        fields.put("confirm", info.confirm());
-        fields.put("transactional", info.transactional());
-        fields.put("prefetch", info.prefetch());
-        fields.put("globalPrefetch", info.globalPrefetch());
-        fields.put("unacked", info.unacked());
-        fields.put("unconfirmed", info.unconfirmed());
-        fields.put("published", info.published());
-        fields.put("delivered", info.delivered());
-        fields.put("acked", info.acked());
-        fields.put("consumers", info.consumers().size());
-        return fields;
+    private static ChannelJson toJson(Channel channel) {
+        return ChannelJson.of(channel.connection.id(), channel.connectionInfo, channel.info);
     }
 
     /// Returns the stats of the consumer's queue.
@@ -349,28 +306,13 @@ final class ConnectionCalls {
         return queue == null ? QueueStats.NONE : consumer.messaging.stats(queue);
     }
 
-    private static Map<String, @Nullable Object> toJson(Consumer consumer) {
+    private static ConsumerJson toJson(Consumer consumer) {
         Channel channel = consumer.channel;
-        ConsumerInfo info = consumer.info;
-        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        fields.put("tag", info.tag());
-        fields.put("queue", info.queue());
-        fields.put("vhost", channel.connectionInfo.vhost());
-        fields.put("connection", channel.findConnection.id());
-        fields.put("connectionName", channel.connectionInfo.name());
-        fields.put("client", clientName(channel.connectionInfo.clientProperties()));
-        fields.put("user", channel.connectionInfo.user());
-        fields.put("channel", channel.info.number());
-        fields.put("channelUnacked", channel.info.unacked());
-        fields.put("autoAck", info.autoAck());
-        fields.put("exclusive", info.exclusive());
-        fields.put("prefetch", info.prefetch());
-        fields.put("active", info.active());
-        if (info.nextOffset() >= 0) {
-            fields.put("nextOffset", info.nextOffset());
-            fields.put("lag", info.lag(queueStats(consumer)));
-        }
-        fields.put("arguments", AdminFieldTableJson.toJson(info.arguments()));
-        return fields;
+        return ConsumerJson.of(
+                channel.connection.id(),
+                channel.connectionInfo,
+                channel.info,
+                consumer.info,
+                () -> queueStats(consumer));
     }
 }

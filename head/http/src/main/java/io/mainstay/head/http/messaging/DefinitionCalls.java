@@ -8,6 +8,7 @@ import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.PortAccess;
+import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.head.web.RequestBodyReader;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -17,9 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /// `/api/v1/messaging/definitions`: exports and imports users and topology as one file. Requires
 /// ADMIN, because the file contains password hashes.
@@ -44,8 +43,18 @@ final class DefinitionCalls {
 
     List<AdminRoute> routes() {
         return List.of(
-                new AdminRoute(HttpMethod.GET, PATH, AdminPermission.ADMINISTER, this::export),
-                new AdminRoute(HttpMethod.POST, PATH, AdminPermission.ADMINISTER, this::load));
+                new AdminRoute(
+                        HttpMethod.GET,
+                        PATH,
+                        AdminPermission.ADMINISTER,
+                        ResponseType.OTHER,
+                        this::export),
+                new AdminRoute(
+                        HttpMethod.POST,
+                        PATH,
+                        AdminPermission.ADMINISTER,
+                        ResponseType.of(ImportedDefinitionsJson.class),
+                        this::load));
     }
 
     private void export(AdminRequest request) {
@@ -54,7 +63,7 @@ final class DefinitionCalls {
             respondUnavailable(request);
         } else {
             AdminAuditLog.log(request.principal(), "export of definitions", "done");
-            request.respond(200, service.export());
+            request.respondUntyped(200, service.export());
         }
     }
 
@@ -105,14 +114,12 @@ final class DefinitionCalls {
                     loaded.parseError(),
                     "a definitions file exported by RabbitMQ or Mainstay");
         } else {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("items", loaded.items());
-            fields.put("leftOut", loaded.skipped());
-            fields.put("refused", loaded.rejected());
-            if (wasOpen && access.isAuthRequired()) {
-                fields.put("closed", ports.closedByFirstUser());
-            }
-            request.respond(200, fields);
+            List<String> closed =
+                    wasOpen && access.isAuthRequired() ? ports.closedByFirstUser() : null;
+            request.respond(
+                    200,
+                    new ImportedDefinitionsJson(
+                            loaded.items(), loaded.skipped(), loaded.rejected(), closed));
         }
     }
 }

@@ -5,6 +5,8 @@ import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.ListPager;
+import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.UserLimit;
@@ -12,13 +14,9 @@ import io.mainstay.messaging.api.VhostLimit;
 import io.mainstay.messaging.api.VhostView;
 import io.vertx.core.http.HttpMethod;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.LongFunction;
 
 /// Manages virtual host and user limits under `/api/v1/messaging`, using RabbitMQ's limit names.
@@ -42,44 +40,53 @@ final class LimitCalls {
                         HttpMethod.GET,
                         VHOST_LIMITS,
                         AdminPermission.READ,
+                        ResponseType.pageOf(VhostLimitJson.class),
                         LimitCalls::listVhostLimits),
                 support.route(
                         HttpMethod.PUT,
                         VHOST_LIMIT,
                         AdminPermission.ADMINISTER,
+                        ResponseType.of(ChangedTopologyJson.class),
                         LimitCalls::putVhostLimit),
                 support.route(
                         HttpMethod.DELETE,
                         VHOST_LIMIT,
                         AdminPermission.ADMINISTER,
+                        ResponseType.of(ChangedTopologyJson.class),
                         LimitCalls::deleteVhostLimit),
                 support.route(
                         HttpMethod.GET,
                         USER_LIMITS,
                         AdminPermission.ADMINISTER,
+                        ResponseType.pageOf(UserLimitJson.class),
                         LimitCalls::listUserLimits),
                 support.route(
-                        HttpMethod.PUT, USER_LIMIT, AdminPermission.ADMINISTER, this::putUserLimit),
+                        HttpMethod.PUT,
+                        USER_LIMIT,
+                        AdminPermission.ADMINISTER,
+                        ResponseType.of(ChangedTopologyJson.class),
+                        this::putUserLimit),
                 support.route(
                         HttpMethod.DELETE,
                         USER_LIMIT,
                         AdminPermission.ADMINISTER,
+                        ResponseType.of(ChangedTopologyJson.class),
                         LimitCalls::deleteUserLimit));
     }
 
     private static void listVhostLimits(AdminRequest request, Messaging messaging) {
-        List<Map<String, @Nullable Object>> items = new ArrayList<>();
+        List<VhostLimitJson> items = new ArrayList<>();
         for (VhostView vhost : messaging.topology().view().vhosts()) {
             vhost.limits()
                     .forEach(
                             (limit, max) ->
-                                    items.add(item("vhost", vhost.name(), limit.key(), max)));
+                                    items.add(new VhostLimitJson(vhost.name(), limit.key(), max)));
         }
-        TopologyCalls.respondItems(request, items);
+        ListPager.of(VhostLimitJson.class, VhostLimitJson::vhost).respond(request, items);
     }
 
     private static void listUserLimits(AdminRequest request, Messaging messaging) {
-        List<Map<String, @Nullable Object>> items = new ArrayList<>();
+        List<UserLimitJson> items = new ArrayList<>();
         messaging
                 .topology()
                 .view()
@@ -88,18 +95,10 @@ final class LimitCalls {
                         (user, limits) ->
                                 limits.forEach(
                                         (limit, max) ->
-                                                items.add(item("user", user, limit.key(), max))));
-        TopologyCalls.respondItems(request, items);
-    }
-
-    private static Map<String, @Nullable Object> item(
-            String kind, String owner, String limit, long max) {
-        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        fields.put(kind, owner);
-        fields.put("limit", limit);
-        // A negative value was set through RabbitMQ's API, where it means unlimited.
-        fields.put("most", max);
-        return fields;
+                                                items.add(
+                                                        new UserLimitJson(
+                                                                user, limit.key(), max))));
+        ListPager.of(UserLimitJson.class, UserLimitJson::user).respond(request, items);
     }
 
     private static void putVhostLimit(AdminRequest request, Messaging messaging)

@@ -6,6 +6,7 @@ import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.JsonRequestBody;
+import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.Messaging;
@@ -26,7 +27,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -60,20 +60,31 @@ final class MessageCalls {
                         HttpMethod.POST,
                         publish,
                         AdminPermission.CHANGE,
+                        ResponseType.of(PublishedJson.class),
                         unlessBlocked(alarm, MessageCalls::publish)),
                 support.vhostRoute(
                         HttpMethod.POST,
                         publish + "/batch",
                         AdminPermission.CHANGE,
+                        ResponseType.of(PublishedBatchJson.class),
                         unlessBlocked(alarm, BatchPublisher::start)),
                 support.vhostRoute(
-                        HttpMethod.GET, messages, AdminPermission.CHANGE, MessageCalls::peek),
+                        HttpMethod.GET,
+                        messages,
+                        AdminPermission.CHANGE,
+                        ResponseType.of(MessagesJson.class),
+                        MessageCalls::peek),
                 support.vhostRoute(
-                        HttpMethod.DELETE, messages, AdminPermission.CHANGE, MessageCalls::dequeue),
+                        HttpMethod.DELETE,
+                        messages,
+                        AdminPermission.CHANGE,
+                        ResponseType.of(MessagesJson.class),
+                        MessageCalls::dequeue),
                 support.vhostRoute(
                         HttpMethod.POST,
                         "/api/v1/messaging/queues/{queue}/move",
                         AdminPermission.CHANGE,
+                        ResponseType.of(MovedJson.class),
                         MessageCalls::move));
     }
 
@@ -181,7 +192,7 @@ final class MessageCalls {
                     Set<QueueView> targets = new LinkedHashSet<>();
                     vhost.route(exchange, message.routingKey(), message, targets);
                     if (targets.isEmpty()) {
-                        request.respond(200, Map.of("queues", 0));
+                        request.respond(200, new PublishedJson(0));
                     } else {
                         send(request, messaging, message, new ArrayList<>(targets));
                     }
@@ -200,7 +211,7 @@ final class MessageCalls {
                 (sequence, outcome) -> {
                     session.close();
                     switch (outcome) {
-                        case CONFIRMED -> request.respond(200, Map.of("queues", targets.size()));
+                        case CONFIRMED -> request.respond(200, new PublishedJson(targets.size()));
                         case REJECTED ->
                                 request.respondError(
                                         409,
@@ -231,7 +242,7 @@ final class MessageCalls {
                         Property.REPLY_TO,
                         Property.MESSAGE_ID,
                         Property.TYPE)) {
-            String field = MessageJson.toCamelCase(property.apiName());
+            String field = toCamelCase(property.apiName());
             String value = body.string(field);
             if (value != null) {
                 properties = properties.withText(property, checkShortString(field, value));
@@ -312,5 +323,20 @@ final class MessageCalls {
                     "up to " + MAX_BODY_BYTES + "; use AMQP for larger messages");
         }
         return bytes;
+    }
+
+    /// Converts a property name to its JSON field name: `content_type` becomes `contentType`.
+    private static String toCamelCase(String name) {
+        StringBuilder camel = new StringBuilder();
+        boolean upper = false;
+        for (char c : name.toCharArray()) {
+            if (c == '_') {
+                upper = true;
+            } else {
+                camel.append(upper ? Character.toUpperCase(c) : c);
+                upper = false;
+            }
+        }
+        return camel.toString();
     }
 }

@@ -8,11 +8,8 @@ import io.mainstay.messaging.api.QueueSession.GetOutcome;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /// Removes messages from a queue and returns them. Fetches them one by one, and acks them once the
 /// response is complete. One instance serves one request, on one event loop.
@@ -33,7 +30,7 @@ final class MessageDequeuer {
     private final QueueView queue;
     private final int count;
     private final List<Long> unacked = new ArrayList<>();
-    private final List<Map<String, @Nullable Object>> items = new ArrayList<>();
+    private final List<QueuedMessageJson> items = new ArrayList<>();
     private long responseBytes;
 
     private MessageDequeuer(
@@ -82,7 +79,7 @@ final class MessageDequeuer {
 
     private void addToResponse(Delivery delivery) {
         responseBytes += delivery.message().bodyBytes();
-        items.add(MessageJson.of(delivery, Integer.MAX_VALUE));
+        items.add(QueuedMessageJson.of(delivery, Integer.MAX_VALUE, null));
     }
 
     private void finish() {
@@ -96,6 +93,6 @@ final class MessageDequeuer {
                     "dequeue from queue " + queue.name(),
                     "done, " + items.size() + " messages");
         }
-        request.respond(200, Map.of("items", items));
+        request.respond(200, new MessagesJson(items, null));
     }
 }

@@ -15,9 +15,7 @@ import io.mainstay.messaging.message.StoredMessage;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /// Moves messages from one queue to another, in order and in batches. Each message is fetched,
 /// published to the target, and acked in the source once the target has stored it durably. A
@@ -136,7 +134,7 @@ final class MessageMover {
     /// Copies the message unchanged. It is published only to the target queue, not routed through
     /// its exchange.
     private static ComposedMessage copy(StoredMessage message) {
-        MessageProperties properties = MessageJson.properties(message);
+        MessageProperties properties = MessagingCallSupport.properties(message);
         byte[] body = new byte[message.bodyBytes()];
         message.body().get(body);
         return new ComposedMessage(
@@ -186,10 +184,6 @@ final class MessageMover {
                 request.principal(),
                 "moving messages from queue %s to %s".formatted(source.name(), target.name()),
                 moved + " moved" + (stopReason.isEmpty() ? "" : ", then stopped: " + stopReason));
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("moved", moved);
-        fields.put("ready", ready);
-        fields.put("stopped", stopReason);
-        request.respond(200, fields);
+        request.respond(200, new MovedJson(moved, ready, stopReason));
     }
 }

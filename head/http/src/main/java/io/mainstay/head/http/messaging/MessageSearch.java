@@ -3,14 +3,10 @@ package io.mainstay.head.http.messaging;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.message.StoredMessage;
 
-import org.jspecify.annotations.Nullable;
-
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /// Finds messages that contain a string in their body, routing key, exchange, headers or other
 /// properties. The match is case-insensitive for ASCII letters and exact for all other characters.
@@ -23,26 +19,20 @@ final class MessageSearch {
     /// @param messages the messages at the head of a queue
     /// @param query the string to find; if empty, every message matches
     /// @param count the max number of results
-    static Map<String, Object> search(
-            List<Delivery> messages, String query, int count, int bodyBytes) {
+    static MessagesJson search(List<Delivery> messages, String query, int count, int bodyBytes) {
         byte[] needle = query.getBytes(StandardCharsets.UTF_8);
         for (int i = 0; i < needle.length; i++) {
             needle[i] = toLowerAscii(needle[i]);
         }
-        List<Object> items = new ArrayList<>();
+        List<QueuedMessageJson> items = new ArrayList<>();
         int scanned = 0;
         while (scanned < messages.size() && items.size() < count) {
             Delivery delivery = messages.get(scanned++);
             if (contains(delivery.message(), needle)) {
-                Map<String, @Nullable Object> item = MessageJson.of(delivery, bodyBytes);
-                item.put("position", scanned);
-                items.add(item);
+                items.add(QueuedMessageJson.of(delivery, bodyBytes, scanned));
             }
         }
-        Map<String, Object> found = new LinkedHashMap<>();
-        found.put("items", items);
-        found.put("looked", scanned);
-        return found;
+        return new MessagesJson(items, scanned);
     }
 
     private static boolean contains(StoredMessage message, byte[] needle) {

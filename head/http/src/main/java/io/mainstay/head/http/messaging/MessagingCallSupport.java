@@ -7,19 +7,22 @@ import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.VhostView;
+import io.mainstay.messaging.message.FieldTableException;
+import io.mainstay.messaging.message.MessageProperties;
+import io.mainstay.messaging.message.StoredMessage;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Map;
 import java.util.regex.Pattern;
 
 /// Shared helpers for the messaging routes: checks that messaging is available, resolves the
@@ -45,11 +48,16 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
     }
 
     AdminRoute route(
-            HttpMethod method, String path, AdminPermission permission, MessagingHandler handler) {
+            HttpMethod method,
+            String path,
+            AdminPermission permission,
+            ResponseType response,
+            MessagingHandler handler) {
         return new AdminRoute(
                 method,
                 path,
                 permission,
+                response,
                 request -> {
                     if (messaging == null) {
                         request.respondError(
@@ -61,11 +69,16 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
     }
 
     AdminRoute vhostRoute(
-            HttpMethod method, String path, AdminPermission permission, VhostHandler handler) {
+            HttpMethod method,
+            String path,
+            AdminPermission permission,
+            ResponseType response,
+            VhostHandler handler) {
         return route(
                 method,
                 path,
                 permission,
+                response,
                 (request, service) -> {
                     String name = vhostName(request);
                     VhostView vhost = service.topology().view().vhost(name);
@@ -155,7 +168,8 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
                             switch (outcome) {
                                 case TopologyOutcome.Done done -> {
                                     if (done.changed() || notFoundMessage.isEmpty()) {
-                                        request.respond(200, Map.of("changed", done.changed()));
+                                        request.respond(
+                                                200, new ChangedTopologyJson(done.changed()));
                                     } else {
                                         request.respondError(404, "NOT_FOUND", notFoundMessage, "");
                                     }
@@ -217,5 +231,14 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
                     case INACCESSIBLE, UNAVAILABLE -> 503;
                 };
         request.respondError(status, reason.name(), stripErlangQuotes(message), "");
+    }
+
+    static MessageProperties properties(StoredMessage message) {
+        try {
+            return MessageProperties.of(message.properties());
+        } catch (FieldTableException cause) {
+            throw new IllegalStateException(
+                    "Cannot decode the properties of a stored message", cause);
+        }
     }
 }

@@ -6,12 +6,12 @@ import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.ListPager;
+import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.head.web.CounterRateTracker;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.QueuePlacement;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
-import io.mainstay.messaging.api.QueueSettings;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
@@ -21,7 +21,6 @@ import io.vertx.core.http.HttpMethod;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -45,16 +44,35 @@ final class QueueCalls {
 
     List<AdminRoute> routes(MessagingCallSupport support) {
         return List.of(
-                support.vhostRoute(HttpMethod.GET, QUEUES, AdminPermission.READ, this::list),
-                support.vhostRoute(HttpMethod.GET, QUEUE, AdminPermission.READ, this::show),
                 support.vhostRoute(
-                        HttpMethod.PUT, QUEUE, AdminPermission.CHANGE, QueueCalls::declare),
+                        HttpMethod.GET,
+                        QUEUES,
+                        AdminPermission.READ,
+                        ResponseType.pageOf(QueueJson.class),
+                        this::list),
                 support.vhostRoute(
-                        HttpMethod.DELETE, QUEUE, AdminPermission.CHANGE, QueueCalls::delete),
+                        HttpMethod.GET,
+                        QUEUE,
+                        AdminPermission.READ,
+                        ResponseType.of(QueueJson.class),
+                        this::show),
+                support.vhostRoute(
+                        HttpMethod.PUT,
+                        QUEUE,
+                        AdminPermission.CHANGE,
+                        ResponseType.of(ChangedTopologyJson.class),
+                        QueueCalls::declare),
+                support.vhostRoute(
+                        HttpMethod.DELETE,
+                        QUEUE,
+                        AdminPermission.CHANGE,
+                        ResponseType.of(RemovedMessagesJson.class),
+                        QueueCalls::delete),
                 support.vhostRoute(
                         HttpMethod.POST,
                         QUEUE + "/purge",
                         AdminPermission.CHANGE,
+                        ResponseType.of(RemovedMessagesJson.class),
                         QueueCalls::purge));
     }
 
@@ -73,7 +91,10 @@ final class QueueCalls {
 
     private void list(AdminRequest request, Messaging messaging, VhostView vhost)
             throws BadRequestException {
-        new ListPager<QueueSnapshot>(snapshot -> snapshot.view.name(), comparators(), this::toJson)
+        new ListPager<QueueSnapshot, QueueJson>(
+                        snapshot -> snapshot.view.name(),
+                        comparators(),
+                        snapshot -> toJson(snapshot, null))
                 .respond(
                         request,
                         vhost.queues().stream()
@@ -109,84 +130,43 @@ final class QueueCalls {
     private void show(AdminRequest request, Messaging messaging, VhostView vhost) {
         QueueView queue = MessagingCallSupport.findQueue(request, vhost);
         if (queue != null) {
-            Map<String, @Nullable Object> fields = toJson(QueueSnapshot.of(queue, messaging));
-            fields.put("settings", settingsJson(queue.settings()));
-            request.respond(200, fields);
+            request.respond(
+                    200,
+                    toJson(
+                            QueueSnapshot.of(queue, messaging),
+                            QueueSettingsJson.of(queue.settings())));
         }
     }
 
-    /// Returns the effective settings from arguments and policies, omitting limits that are not
-    /// set.
-    private static Map<String, @Nullable Object> settingsJson(QueueSettings settings) {
-        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        putLimit(fields, "messageTtlMs", settings.messageTtlMs());
-        putLimit(fields, "expiresMs", settings.expiresMs());
-        putLimit(fields, "maxLength", settings.maxLength());
-        putLimit(fields, "maxBytes", settings.maxBytes());
-        if (settings.maxLength() >= 0 || settings.maxBytes() >= 0) {
-            fields.put(
-                    "overflow",
-                    settings.overflow().name().toLowerCase(Locale.ROOT).replace('_', '-'));
-        }
-        if (settings.deadLetterExchange() != null) {
-            fields.put("deadLetterExchange", settings.deadLetterExchange());
-        }
-        if (settings.deadLetterRoutingKey() != null) {
-            fields.put("deadLetterRoutingKey", settings.deadLetterRoutingKey());
-        }
-        if (settings.maxPriority() > 0) {
-            fields.put("maxPriority", settings.maxPriority());
-        }
-        if (settings.singleActiveConsumer()) {
-            fields.put("singleActiveConsumer", true);
-        }
-        putLimit(fields, "deliveryLimit", settings.deliveryLimit());
-        putLimit(fields, "maxAgeMs", settings.maxAgeMs());
-        putLimit(fields, "consumerTimeoutMs", settings.consumerTimeoutMs());
-        return fields;
-    }
-
-    private static void putLimit(Map<String, @Nullable Object> fields, String name, long value) {
-        if (value != QueueSettings.NONE) {
-            fields.put(name, value);
-        }
-    }
-
-    private Map<String, @Nullable Object> toJson(QueueSnapshot snapshot) {
+    private QueueJson toJson(QueueSnapshot snapshot, @Nullable QueueSettingsJson settings) {
         QueueView queue = snapshot.view;
         QueueStats stats = snapshot.stats;
-        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        fields.put("vhost", queue.vhost());
-        fields.put("name", queue.name());
-        fields.put("type", queue.type().name().toLowerCase(Locale.ROOT));
-        fields.put("durable", queue.durable());
-        fields.put("autoDelete", queue.autoDelete());
-        fields.put("exclusive", queue.isExclusive());
-        fields.put("state", snapshot.up ? "running" : "down");
-        if (snapshot.placement != null) {
-            fields.put("leader", snapshot.placement.leader());
-            fields.put("members", snapshot.placement.members());
-            fields.put("online", snapshot.placement.online());
-        }
-        fields.put("ready", stats.ready());
-        fields.put("unacked", stats.unacked());
-        fields.put("bytes", stats.bytes());
-        fields.put("consumers", stats.consumers());
-        if (queue.type() == QueueView.Type.STREAM) {
-            fields.put("endOffset", stats.end());
-        }
-        fields.put("published", stats.published());
-        fields.put("delivered", stats.delivered());
-        fields.put("acked", stats.acked());
-        fields.put("redelivered", stats.redelivered());
-        fields.put("duplicates", stats.duplicates());
-        fields.put("publishRate", rate(snapshot, "published", stats.published()));
-        fields.put("deliverRate", rate(snapshot, "delivered", stats.delivered()));
-        fields.put("ackRate", rate(snapshot, "acked", stats.acked()));
-        fields.put("policy", queue.policy());
-        fields.put("operatorPolicy", queue.operatorPolicy());
-        fields.put("arguments", AdminFieldTableJson.toJson(queue.arguments()));
-        return fields;
+        return new QueueJson(
+                queue.vhost(),
+                queue.name(),
+                queue.type().name().toLowerCase(Locale.ROOT),
+                queue.durable(),
+                queue.autoDelete(),
+                queue.isExclusive(),
+                snapshot.up ? "running" : "down",
+                snapshot.placement == null ? null : QueuePlacementJson.of(snapshot.placement),
+                stats.ready(),
+                stats.unacked(),
+                stats.bytes(),
+                stats.consumers(),
+                queue.type() == QueueView.Type.STREAM ? stats.end() : null,
+                stats.published(),
+                stats.delivered(),
+                stats.acked(),
+                stats.redelivered(),
+                stats.duplicates(),
+                rate(snapshot, "published", stats.published()),
+                rate(snapshot, "delivered", stats.delivered()),
+                rate(snapshot, "acked", stats.acked()),
+                queue.policy(),
+                queue.operatorPolicy(),
+                AdminFieldTableJson.toJson(queue.arguments()),
+                settings);
     }
 
     private static void declare(AdminRequest request, Messaging messaging, VhostView vhost)
@@ -254,7 +234,7 @@ final class QueueCalls {
                 case CountOutcome.Done(long messages) -> {
                     AdminAuditLog.log(
                             request.principal(), label, "done, " + messages + " messages");
-                    request.respond(200, Map.of("messages", messages));
+                    request.respond(200, new RemovedMessagesJson(messages));
                 }
                 case CountOutcome.Rejected(var reason, String message) -> {
                     AdminAuditLog.log(request.principal(), label, "rejected: " + message);

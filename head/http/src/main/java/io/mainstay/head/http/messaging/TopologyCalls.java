@@ -7,13 +7,12 @@ import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.JsonRequestBody;
 import io.mainstay.head.http.router.ListPager;
+import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.messaging.api.BindingView;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.Messaging;
-import io.mainstay.messaging.api.PolicyView;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
-import io.mainstay.messaging.api.TopologyView.PermissionView;
 import io.mainstay.messaging.api.VhostProfile;
 import io.mainstay.messaging.api.VhostView;
 import io.vertx.core.http.HttpMethod;
@@ -22,9 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /// Manages virtual hosts, exchanges, bindings, policies and permissions under `/api/v1/messaging`.
@@ -32,7 +29,7 @@ final class TopologyCalls {
 
     private static final String BASE = "/api/v1/messaging/";
 
-    private static final ListPager<ExchangeView> EXCHANGES =
+    private static final ListPager<ExchangeView, ExchangeSummaryJson> EXCHANGES =
             new ListPager<>(
                     ExchangeView::name,
                     Map.of(
@@ -40,9 +37,9 @@ final class TopologyCalls {
                             Comparator.comparing(ExchangeView::name),
                             "type",
                             Comparator.comparing(ExchangeView::type)),
-                    TopologyCalls::toJson);
+                    ExchangeSummaryJson::of);
 
-    private static final ListPager<BindingView> BINDINGS =
+    private static final ListPager<BindingView, BindingSummaryJson> BINDINGS =
             new ListPager<>(
                     binding ->
                             binding.source()
@@ -55,7 +52,7 @@ final class TopologyCalls {
                             Comparator.comparing(BindingView::source),
                             "destination",
                             Comparator.comparing(BindingView::destination)),
-                    TopologyCalls::toJson);
+                    BindingSummaryJson::of);
 
     private TopologyCalls() {}
 
@@ -70,17 +67,14 @@ final class TopologyCalls {
                         HttpMethod.GET,
                         BASE + "vhosts",
                         AdminPermission.READ,
-                        (request, messaging) ->
-                                respondItems(
-                                        request,
-                                        messaging.topology().view().vhosts().stream()
-                                                .map(TopologyCalls::toJson)
-                                                .toList())));
+                        ResponseType.pageOf(VhostSummaryJson.class),
+                        TopologyCalls::listVhosts));
         routes.add(
                 support.route(
                         HttpMethod.PUT,
                         vhost,
                         AdminPermission.CHANGE,
+                        ResponseType.of(ChangedTopologyJson.class),
                         (request, messaging) ->
                                 request.readBody(
                                         MessagingCallSupport.BODY_BYTES,
@@ -95,6 +89,7 @@ final class TopologyCalls {
                         HttpMethod.DELETE,
                         vhost,
                         AdminPermission.CHANGE,
+                        ResponseType.of(ChangedTopologyJson.class),
                         (request, messaging) ->
                                 MessagingCallSupport.remove(
                                         request,
@@ -107,6 +102,7 @@ final class TopologyCalls {
                         HttpMethod.GET,
                         BASE + "exchanges",
                         AdminPermission.READ,
+                        ResponseType.pageOf(ExchangeSummaryJson.class),
                         (request, messaging, vhostView) ->
                                 EXCHANGES.respond(request, vhostView.exchanges())));
         routes.add(
@@ -114,6 +110,7 @@ final class TopologyCalls {
                         HttpMethod.GET,
                         exchange,
                         AdminPermission.READ,
+                        ResponseType.of(ExchangeDetailsJson.class),
                         (request, messaging, vhostView) ->
                                 showExchange(request, messaging, vhostView)));
         routes.add(
@@ -121,6 +118,7 @@ final class TopologyCalls {
                         HttpMethod.PUT,
                         exchange,
                         AdminPermission.CHANGE,
+                        ResponseType.of(ChangedTopologyJson.class),
                         (request, messaging, vhostView) ->
                                 request.readBody(
                                         MessagingCallSupport.BODY_BYTES,
@@ -147,6 +145,7 @@ final class TopologyCalls {
                         HttpMethod.DELETE,
                         exchange,
                         AdminPermission.CHANGE,
+                        ResponseType.of(ChangedTopologyJson.class),
                         (request, messaging, vhostView) ->
                                 MessagingCallSupport.remove(
                                         request,
@@ -162,6 +161,7 @@ final class TopologyCalls {
                         HttpMethod.GET,
                         BASE + "bindings",
                         AdminPermission.READ,
+                        ResponseType.pageOf(BindingSummaryJson.class),
                         (request, messaging, vhostView) ->
                                 BINDINGS.respond(request, findBindings(request, vhostView))));
         for (boolean bind : new boolean[] {true, false}) {
@@ -170,6 +170,7 @@ final class TopologyCalls {
                             HttpMethod.POST,
                             BASE + (bind ? "bindings" : "bindings/remove"),
                             AdminPermission.CHANGE,
+                            ResponseType.of(ChangedTopologyJson.class),
                             (request, messaging, vhostView) ->
                                     request.readBody(
                                             MessagingCallSupport.BODY_BYTES,
@@ -183,17 +184,14 @@ final class TopologyCalls {
                         HttpMethod.GET,
                         BASE + "policies",
                         AdminPermission.READ,
-                        (request, messaging, vhostView) ->
-                                respondItems(
-                                        request,
-                                        vhostView.policies().stream()
-                                                .map(TopologyCalls::toJson)
-                                                .toList())));
+                        ResponseType.pageOf(PolicySummaryJson.class),
+                        TopologyCalls::listPolicies));
         routes.add(
                 support.vhostRoute(
                         HttpMethod.PUT,
                         policy,
                         AdminPermission.CHANGE,
+                        ResponseType.of(ChangedTopologyJson.class),
                         (request, messaging, vhostView) ->
                                 request.readBody(
                                         MessagingCallSupport.BODY_BYTES,
@@ -211,6 +209,7 @@ final class TopologyCalls {
                         HttpMethod.DELETE,
                         policy,
                         AdminPermission.CHANGE,
+                        ResponseType.of(ChangedTopologyJson.class),
                         (request, messaging, vhostView) ->
                                 MessagingCallSupport.remove(
                                         request,
@@ -226,17 +225,14 @@ final class TopologyCalls {
                         HttpMethod.GET,
                         BASE + "permissions",
                         AdminPermission.ADMINISTER,
-                        (request, messaging) ->
-                                respondItems(
-                                        request,
-                                        messaging.topology().view().permissions().stream()
-                                                .map(TopologyCalls::toJson)
-                                                .toList())));
+                        ResponseType.pageOf(PermissionSummaryJson.class),
+                        TopologyCalls::listPermissions));
         routes.add(
                 support.vhostRoute(
                         HttpMethod.PUT,
                         permission,
                         AdminPermission.ADMINISTER,
+                        ResponseType.of(ChangedTopologyJson.class),
                         (request, messaging, vhostView) ->
                                 request.readBody(
                                         MessagingCallSupport.BODY_BYTES,
@@ -263,6 +259,7 @@ final class TopologyCalls {
                         HttpMethod.DELETE,
                         permission,
                         AdminPermission.ADMINISTER,
+                        ResponseType.of(ChangedTopologyJson.class),
                         (request, messaging, vhostView) ->
                                 MessagingCallSupport.remove(
                                         request,
@@ -276,20 +273,36 @@ final class TopologyCalls {
         return routes;
     }
 
+    private static void listVhosts(AdminRequest request, Messaging messaging) {
+        ListPager.of(VhostSummaryJson.class, VhostSummaryJson::name)
+                .respond(
+                        request,
+                        messaging.topology().view().vhosts().stream()
+                                .map(VhostSummaryJson::of)
+                                .toList());
+    }
+
+    private static void listPolicies(AdminRequest request, Messaging messaging, VhostView vhost) {
+        ListPager.of(PolicySummaryJson.class, PolicySummaryJson::name)
+                .respond(request, vhost.policies().stream().map(PolicySummaryJson::of).toList());
+    }
+
+    private static void listPermissions(AdminRequest request, Messaging messaging) {
+        ListPager.of(PermissionSummaryJson.class, PermissionSummaryJson::user)
+                .respond(
+                        request,
+                        messaging.topology().view().permissions().stream()
+                                .map(PermissionSummaryJson::of)
+                                .toList());
+    }
+
     private static void showExchange(AdminRequest request, Messaging messaging, VhostView vhost) {
         ExchangeView exchange = vhost.exchange(request.pathParam(0));
         if (exchange == null) {
             request.respondError(
                     404, "no-exchange", notFoundMessage("exchange", request, vhost), "");
         } else {
-            Map<String, @Nullable Object> fields = toJson(exchange);
-            fields.put("bindingsFrom", vhost.bindingsFrom(exchange.name()).size());
-            fields.put("bindingsTo", vhost.bindingsTo(exchange.name(), true).size());
-            QueueView delayQueue = exchange.delayQueue();
-            if (delayQueue != null) {
-                fields.put("messagesDelayed", messaging.stats(delayQueue).ready());
-            }
-            request.respond(200, fields);
+            request.respond(200, ExchangeDetailsJson.of(exchange, vhost, messaging));
         }
     }
 
@@ -311,10 +324,6 @@ final class TopologyCalls {
         return vhost.bindingsTo(destination, toExchange).stream()
                 .filter(binding -> source.isEmpty() || binding.source().equals(source))
                 .toList();
-    }
-
-    static void respondItems(AdminRequest request, List<Map<String, @Nullable Object>> items) {
-        request.respond(200, Map.of("items", items));
     }
 
     private static void bind(
@@ -355,66 +364,6 @@ final class TopologyCalls {
                         body.booleanValue("operator", false));
         body.rejectUnknownFields();
         return put;
-    }
-
-    private static Map<String, @Nullable Object> toJson(VhostView vhost) {
-        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        fields.put("name", vhost.name());
-        fields.put("description", vhost.description());
-        QueueView.Type type = vhost.profile().defaultQueueType();
-        fields.put(
-                "defaultQueueType",
-                (type == null ? QueueView.Type.CLASSIC : type).name().toLowerCase(Locale.ROOT));
-        fields.put("queues", vhost.queues().size());
-        fields.put("exchanges", vhost.exchanges().size());
-        return fields;
-    }
-
-    private static Map<String, @Nullable Object> toJson(ExchangeView exchange) {
-        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        fields.put("vhost", exchange.vhost());
-        fields.put("name", exchange.name());
-        fields.put("type", exchange.type());
-        fields.put("durable", exchange.durable());
-        fields.put("autoDelete", exchange.autoDelete());
-        fields.put("internal", exchange.internal());
-        fields.put("alternate", exchange.alternate());
-        fields.put("policy", exchange.policy());
-        fields.put("arguments", AdminFieldTableJson.toJson(exchange.arguments()));
-        return fields;
-    }
-
-    private static Map<String, @Nullable Object> toJson(BindingView binding) {
-        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        fields.put("vhost", binding.vhost());
-        fields.put("source", binding.source());
-        fields.put("destination", binding.destination());
-        fields.put("toExchange", binding.toExchange());
-        fields.put("routingKey", binding.routingKey());
-        fields.put("arguments", AdminFieldTableJson.toJson(binding.arguments()));
-        return fields;
-    }
-
-    private static Map<String, @Nullable Object> toJson(PolicyView policy) {
-        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        fields.put("vhost", policy.vhost());
-        fields.put("name", policy.name());
-        fields.put("pattern", policy.pattern());
-        fields.put("applyTo", policy.applyTo());
-        fields.put("priority", policy.priority());
-        fields.put("definition", AdminFieldTableJson.toJson(policy.definition()));
-        fields.put("operator", policy.operator());
-        return fields;
-    }
-
-    private static Map<String, @Nullable Object> toJson(PermissionView permission) {
-        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        fields.put("user", permission.user());
-        fields.put("vhost", permission.vhost());
-        fields.put("configure", permission.configure());
-        fields.put("write", permission.write());
-        fields.put("read", permission.read());
-        return fields;
     }
 
     /// @param type the default queue type; `null` keeps the current one

@@ -5,6 +5,7 @@ import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.ResponseType;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ final class BackupCalls {
                         HttpMethod.GET,
                         "/api/v1/backup",
                         AdminPermission.ADMINISTER,
+                        ResponseType.OTHER,
                         this::download));
     }
 

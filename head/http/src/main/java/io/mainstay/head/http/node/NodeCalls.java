@@ -2,14 +2,18 @@ package io.mainstay.head.http.node;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.head.base.NodeStatus;
+import io.mainstay.head.base.status.HistoryJson;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.PortAccess;
+import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.head.web.HttpResponses;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
+
+import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,17 +59,41 @@ final class NodeCalls {
 
     List<AdminRoute> routes() {
         return List.of(
-                new AdminRoute(HttpMethod.GET, "/livez", AdminPermission.OPEN, NodeCalls::liveness),
-                new AdminRoute(HttpMethod.GET, "/readyz", AdminPermission.OPEN, this::readiness),
-                new AdminRoute(HttpMethod.GET, "/metrics", AdminPermission.READ, this::metrics),
                 new AdminRoute(
-                        HttpMethod.GET, "/api/v1/overview", AdminPermission.READ, this::overview),
+                        HttpMethod.GET,
+                        "/livez",
+                        AdminPermission.OPEN,
+                        ResponseType.OTHER,
+                        NodeCalls::liveness),
                 new AdminRoute(
-                        HttpMethod.GET, "/api/v1/history", AdminPermission.READ, this::history),
+                        HttpMethod.GET,
+                        "/readyz",
+                        AdminPermission.OPEN,
+                        ResponseType.OTHER,
+                        this::readiness),
+                new AdminRoute(
+                        HttpMethod.GET,
+                        "/metrics",
+                        AdminPermission.READ,
+                        ResponseType.OTHER,
+                        this::metrics),
+                new AdminRoute(
+                        HttpMethod.GET,
+                        "/api/v1/overview",
+                        AdminPermission.READ,
+                        ResponseType.of(OverviewJson.class),
+                        this::overview),
+                new AdminRoute(
+                        HttpMethod.GET,
+                        "/api/v1/history",
+                        AdminPermission.READ,
+                        ResponseType.of(HistoryJson.class),
+                        this::history),
                 new AdminRoute(
                         HttpMethod.GET,
                         "/api/v1/openapi.yaml",
                         AdminPermission.READ,
+                        ResponseType.OTHER,
                         this::serveOpenApi));
     }
 
@@ -86,12 +114,11 @@ final class NodeCalls {
     }
 
     private void overview(AdminRequest request) {
-        Map<String, Object> fields = new LinkedHashMap<>(node.overview());
+        Map<String, Map<String, Object>> domains = new LinkedHashMap<>(node.domainStats());
         if (!canSeeMessaging(request)) {
-            fields.remove("messaging");
+            domains.remove("messaging");
         }
-        fields.put("access", ports.describe());
-        request.respond(200, fields);
+        request.respond(200, new OverviewJson(node.summary(), ports.describe(), domains));
     }
 
     private boolean canSeeMessaging(AdminRequest request) {
@@ -109,13 +136,19 @@ final class NodeCalls {
                     "stepMs has an invalid value: '" + stepMs + "'",
                     STEP_MS + " or " + LONG_STEP_MS);
         }
-        Map<String, Object> fields = new LinkedHashMap<>(node.history(lastMs, stepMs));
-        if (!canSeeMessaging(request) && fields.get("series") instanceof Map<?, ?> series) {
-            Map<Object, Object> visible = new LinkedHashMap<>(series);
+        HistoryJson history = node.history(lastMs, stepMs);
+        Map<String, List<@Nullable Number>> visible = new LinkedHashMap<>(history.series());
+        if (!canSeeMessaging(request)) {
             visible.keySet().removeAll(MESSAGING_SERIES);
-            fields.put("series", visible);
         }
-        request.respond(200, fields);
+        request.respond(
+                200,
+                new HistoryJson(
+                        history.nowMs(),
+                        history.stepMs(),
+                        history.atMs(),
+                        visible,
+                        history.events()));
     }
 
     private void serveOpenApi(AdminRequest request) {

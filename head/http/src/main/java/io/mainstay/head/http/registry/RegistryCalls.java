@@ -2,11 +2,13 @@ package io.mainstay.head.http.registry;
 
 import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.http.router.AdminAuditLog;
-import io.mainstay.head.http.router.AdminJson;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.ChangedJson;
+import io.mainstay.head.http.router.ListPager;
+import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.head.web.SocketAddresses;
 import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.ClientOrigin;
@@ -23,7 +25,6 @@ import io.vertx.core.http.HttpMethod;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -49,65 +50,85 @@ final class RegistryCalls {
                         HttpMethod.GET,
                         ROOT + "/namespaces",
                         AdminPermission.READ,
+                        ResponseType.pageOf(NamespaceJson.class),
                         this::listNamespaces),
                 new AdminRoute(
                         HttpMethod.GET,
                         ROOT + "/services",
                         AdminPermission.READ_NAMESPACE,
+                        ResponseType.pageOf(ServiceJson.class),
                         this::listServices),
                 new AdminRoute(
                         HttpMethod.GET,
                         ROOT + "/services/{service}",
                         AdminPermission.READ_NAMESPACE,
+                        ResponseType.pageOf(InstanceJson.class),
                         this::showService),
                 new AdminRoute(
                         HttpMethod.GET,
                         ROOT + "/events",
                         AdminPermission.READ_NAMESPACE,
+                        ResponseType.OTHER,
                         this::streamEvents),
                 new AdminRoute(
                         HttpMethod.GET,
                         ROOT + "/protection",
                         AdminPermission.READ,
+                        ResponseType.of(ProtectionJson.class),
                         this::showProtection),
                 new AdminRoute(
                         HttpMethod.PUT,
                         ROOT + "/protection",
                         AdminPermission.CHANGE,
+                        ResponseType.of(ChangedJson.class),
                         this::setProtection),
                 new AdminRoute(
-                        HttpMethod.GET, INSTANCE, AdminPermission.READ_NAMESPACE, this::show),
+                        HttpMethod.GET,
+                        INSTANCE,
+                        AdminPermission.READ_NAMESPACE,
+                        ResponseType.of(InstanceJson.class),
+                        this::show),
                 new AdminRoute(
-                        HttpMethod.PUT, INSTANCE, AdminPermission.CHANGE_NAMESPACE, this::register),
+                        HttpMethod.PUT,
+                        INSTANCE,
+                        AdminPermission.CHANGE_NAMESPACE,
+                        ResponseType.of(ChangedJson.class),
+                        this::register),
                 new AdminRoute(
                         HttpMethod.DELETE,
                         INSTANCE,
                         AdminPermission.CHANGE_NAMESPACE,
+                        ResponseType.of(ChangedJson.class),
                         this::cancel),
                 new AdminRoute(
                         HttpMethod.PUT,
                         INSTANCE + "/status",
                         AdminPermission.CHANGE_NAMESPACE,
+                        ResponseType.of(ChangedJson.class),
                         this::override),
                 new AdminRoute(
                         HttpMethod.DELETE,
                         INSTANCE + "/status",
                         AdminPermission.CHANGE_NAMESPACE,
+                        ResponseType.of(ChangedJson.class),
                         this::clearOverride),
                 new AdminRoute(
                         HttpMethod.PUT,
                         INSTANCE + "/weight",
                         AdminPermission.CHANGE_NAMESPACE,
+                        ResponseType.of(ChangedJson.class),
                         this::setWeight),
                 new AdminRoute(
                         HttpMethod.DELETE,
                         INSTANCE + "/weight",
                         AdminPermission.CHANGE_NAMESPACE,
+                        ResponseType.of(ChangedJson.class),
                         this::clearWeight),
                 new AdminRoute(
                         HttpMethod.POST,
                         ROOT + "/protection/release",
                         AdminPermission.CHANGE_NAMESPACE,
+                        ResponseType.of(ChangedJson.class),
                         this::releaseProtection));
     }
 
@@ -129,22 +150,20 @@ final class RegistryCalls {
         TreeSet<String> names = new TreeSet<>(registry.namespaces());
         names.add(InstanceKey.DEFAULT_NAMESPACE);
         names.addAll(principal.namespaces());
-        List<Object> items = new ArrayList<>();
-        for (String name : names) {
-            if (AdminPermission.READ_NAMESPACE.appliesIn(principal, name)) {
-                items.add(AdminJson.namespace(registry.view(name)));
-            }
-        }
-        request.respond(200, Map.of("items", items));
+        List<NamespaceJson> items =
+                names.stream()
+                        .filter(name -> AdminPermission.READ_NAMESPACE.appliesIn(principal, name))
+                        .map(name -> NamespaceJson.of(registry.view(name)))
+                        .toList();
+        ListPager.of(NamespaceJson.class, NamespaceJson::namespace).respond(request, items);
     }
 
     private void listServices(AdminRequest request) throws BadRequestException {
-        List<Object> items = new ArrayList<>();
-        registry.view(request.namespace())
-                .services()
-                .values()
-                .forEach(service -> items.add(AdminJson.service(service)));
-        request.respond(200, Map.of("items", items));
+        List<ServiceJson> items =
+                registry.view(request.namespace()).services().values().stream()
+                        .map(ServiceJson::of)
+                        .toList();
+        ListPager.of(ServiceJson.class, ServiceJson::service).respond(request, items);
     }
 
     private void showService(AdminRequest request) throws BadRequestException {
@@ -159,12 +178,13 @@ final class RegistryCalls {
                 name,
                 request.onLoop(
                         leases -> {
-                            List<Object> items = new ArrayList<>();
+                            List<InstanceJson> items = new ArrayList<>();
                             for (RegisteredInstance instance : service.instances()) {
                                 String id = instance.key().instanceId();
-                                items.add(AdminJson.instance(instance, leases.get(id)));
+                                items.add(InstanceJson.of(instance, leases.get(id)));
                             }
-                            request.respond(200, Map.of("items", items));
+                            ListPager.of(InstanceJson.class, InstanceJson::instanceId)
+                                    .respond(request, items);
                         }));
     }
 
@@ -183,7 +203,7 @@ final class RegistryCalls {
                             leases ->
                                     request.respond(
                                             200,
-                                            AdminJson.instance(
+                                            InstanceJson.of(
                                                     instance.get(),
                                                     leases.get(key.instanceId())))));
         } else {
@@ -301,16 +321,17 @@ final class RegistryCalls {
     private void showProtection(AdminRequest request) {
         ClientPrincipal principal = request.principal();
         ProtectionView all = registry.protection();
-        List<ProtectionView.Scope> visible =
+        List<ProtectionScopeJson> visible =
                 all.services().stream()
                         .filter(
                                 scope ->
                                         AdminPermission.READ_NAMESPACE.appliesIn(
                                                 principal, scope.namespace()))
+                        .map(ProtectionScopeJson::of)
                         .toList();
         request.respond(
                 200,
-                AdminJson.protection(new ProtectionView(all.enabled(), all.global(), visible)));
+                new ProtectionJson(all.enabled(), ProtectionScopeJson.of(all.global()), visible));
     }
 
     private void setProtection(AdminRequest request) throws BadRequestException {
@@ -335,8 +356,7 @@ final class RegistryCalls {
 
     private static void respond(AdminRequest request, ChangeOutcome outcome) {
         switch (outcome) {
-            case ChangeOutcome.Done done ->
-                    request.respond(200, Map.of("revision", done.revision()));
+            case ChangeOutcome.Done done -> request.respond(200, new ChangedJson(done.revision()));
             case ChangeOutcome.NotFound notFound ->
                     request.respondError(404, "no-instance", "instance not found", "");
             case ChangeOutcome.Rejected rejected ->

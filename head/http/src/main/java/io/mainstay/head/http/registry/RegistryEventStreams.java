@@ -12,8 +12,6 @@ import io.vertx.core.http.HttpServerResponse;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
@@ -103,19 +101,12 @@ final class RegistryEventStreams {
             for (Change change : view.recent()) {
                 if (change.sequence() > sentSequence) {
                     response.write(
-                            "event: change\ndata: " + AdminJson.serialize(toJson(change)) + "\n\n");
+                            "event: change\ndata: "
+                                    + AdminJson.serialize(RegistryChangeJson.of(change))
+                                    + "\n\n");
                 }
             }
             sentSequence = view.sequence();
-        }
-
-        private static Map<String, Object> toJson(Change change) {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("kind", change.kind().name());
-            fields.put("sequence", change.sequence());
-            fields.put("atMs", change.atMs());
-            fields.put("instance", AdminJson.instance(change.instance(), null));
-            return fields;
         }
     }
 }

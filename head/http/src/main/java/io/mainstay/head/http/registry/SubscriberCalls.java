@@ -4,14 +4,14 @@ import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.ListPager;
+import io.mainstay.head.http.router.Page;
+import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.registry.push.PushEngine;
-import io.mainstay.registry.push.PushSubscription;
 import io.vertx.core.http.HttpMethod;
 
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 
 /// `/api/v1/registry/subscribers`: lists the clients that subscribe to service registry changes
 /// over gRPC, and their lag.
@@ -32,33 +32,24 @@ final class SubscriberCalls {
                         HttpMethod.GET,
                         "/api/v1/registry/subscribers",
                         AdminPermission.READ_NAMESPACE,
+                        ResponseType.of(SubscribersJson.class),
                         this::list));
     }
 
     private void list(AdminRequest request) throws BadRequestException {
         String service = request.query("service", "").toUpperCase(Locale.ROOT);
+        int limit = request.query("limit", DEFAULT_LIMIT, MAX_LIMIT);
         PushEngine.SubscriptionListing listed =
                 push.subscriptions(
                         request.namespace(),
                         service,
-                        request.query("limit", DEFAULT_LIMIT, MAX_LIMIT));
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("subscriptions", listed.subscriptions());
-        fields.put("behind", listed.behind());
-        fields.put("items", listed.slowest().stream().map(SubscriberCalls::toJson).toList());
-        request.respond(200, fields);
-    }
-
-    private static Map<String, Object> toJson(PushSubscription subscription) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("who", subscription.clientName());
-        fields.put("namespace", subscription.namespace());
-        fields.put("service", subscription.service());
-        fields.put("zones", subscription.selector().zones());
-        fields.put("labels", subscription.selector().labels());
-        fields.put("revision", subscription.revision());
-        fields.put("presentRevision", subscription.latestRevision());
-        fields.put("behindMs", subscription.lagNanos() / 1_000_000);
-        return fields;
+                        ListPager.needsWholeList(request) ? Integer.MAX_VALUE : limit);
+        Page<SubscriberJson> page =
+                ListPager.of(SubscriberJson.class, SubscriberJson::who)
+                        .page(
+                                request,
+                                listed.slowest().stream().map(SubscriberJson::of).toList(),
+                                limit);
+        request.respond(200, new SubscribersJson(listed.subscriptions(), listed.behind(), page));
     }
 }

@@ -1,13 +1,19 @@
 package io.mainstay.head.http.router;
 
 import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.web.JsonResponses;
 import io.mainstay.head.web.RequestBodyReader;
 import io.mainstay.registry.api.InstanceKey;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /// An admin API request that has been routed and authorized. Confined to the connection's event
@@ -15,7 +21,12 @@ import java.util.function.Consumer;
 ///
 /// @param pathParams the decoded values of the route's `{placeholders}`, in order
 public record AdminRequest(
-        HttpServerRequest http, ClientPrincipal principal, List<String> pathParams) {
+        HttpServerRequest http,
+        ClientPrincipal principal,
+        List<String> pathParams,
+        ResponseType responseType) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(AdminRequest.class);
 
     /// Handles a request once its body has been read.
     public interface BodyHandler {
@@ -88,8 +99,26 @@ public record AdminRequest(
         respondError(400, invalid.code(), String.valueOf(invalid.getMessage()), invalid.allowed());
     }
 
-    public void respond(int status, Object value) {
-        AdminJson.send(http, status, value);
+    /// Responds with the route's [ResponseType]. Any other record is a bug, and fails the request.
+    public void respond(int status, Record body) {
+        if (responseType.matches(body)) {
+            AdminJson.send(http, status, body);
+        } else {
+            LOG.error(
+                    "Admin API response has an undeclared type: {}, expected {}",
+                    body.getClass().getName(),
+                    responseType);
+            respondError(500, "fault", "cannot encode the response: see the node's log", "");
+        }
+    }
+
+    /// Responds with JSON whose format another product defines; see [ResponseType#OTHER].
+    public void respondUntyped(int status, Map<String, @Nullable Object> body) {
+        JsonResponses.send(http, status, body);
+    }
+
+    public void respondError(int status, ErrorJson error) {
+        AdminJson.send(http, status, error);
     }
 
     /// @param allowed the values or actions that would be accepted; empty if obvious

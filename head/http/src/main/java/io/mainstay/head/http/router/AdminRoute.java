@@ -6,11 +6,15 @@ import io.vertx.core.http.HttpMethod;
 import java.util.List;
 import java.util.Set;
 
-/// One admin API route: its method, path, required permission and handler.
+/// One admin API route: its method, path, required permission, response type and handler.
 ///
 /// @param path the path template as in the OpenAPI file; `{name}` matches any one segment
 public record AdminRoute(
-        HttpMethod method, String path, AdminPermission permission, RouteHandler handler)
+        HttpMethod method,
+        String path,
+        AdminPermission permission,
+        ResponseType response,
+        RouteHandler handler)
         implements HttpRoute {
 
     /// Handles a request for the route.

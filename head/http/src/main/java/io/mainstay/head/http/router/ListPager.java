@@ -1,11 +1,8 @@
 package io.mainstay.head.http.router;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -18,38 +15,69 @@ import java.util.function.Function;
 ///
 /// @param searchText the string of an item that the `name=` filter searches
 /// @param comparators the sort orders, by `sort` value
-/// @param toJson converts an item to its JSON fields
-public record ListPager<T>(
+/// @param toJson converts an item to its response record
+public record ListPager<T, J extends Record>(
         Function<T, String> searchText,
         Map<String, Comparator<T>> comparators,
-        Function<T, Map<String, @Nullable Object>> toJson) {
+        Function<T, J> toJson) {
 
-    public static final int MAX_PAGE_SIZE = 500;
+    private static final int MAX_PAGE_SIZE = 500;
     private static final int DEFAULT_PAGE_SIZE = 100;
 
-    public void respond(AdminRequest request, Collection<T> all) throws BadRequestException {
-        respond(request, all, Map.of());
+    /// Returns a pager for response records, which sorts by any of their fields that is a string, a
+    /// number, a boolean or an enum.
+    public static <J extends Record> ListPager<J, J> of(
+            Class<J> type, Function<J, String> searchText) {
+        return new ListPager<>(searchText, RecordComparators.byField(type), Function.identity());
     }
 
-    /// @param extraFields further fields of the response, besides the list
-    public void respond(AdminRequest request, Collection<T> all, Map<String, Object> extraFields)
+    /// Returns whether the query filters, sorts or pages, which requires the whole list.
+    public static boolean needsWholeList(AdminRequest request) throws BadRequestException {
+        return !request.query("page", "").isEmpty()
+                || !request.query("name", "").isEmpty()
+                || !request.query("sort", "").isEmpty();
+    }
+
+    /// Responds with the requested items, or with 400 if the query is invalid.
+    public void respond(AdminRequest request, Collection<T> all) {
+        try {
+            request.respond(200, page(request, all));
+        } catch (BadRequestException invalid) {
+            request.reject(invalid);
+        }
+    }
+
+    /// Returns the requested items, for a response that has further fields.
+    public Page<J> page(AdminRequest request, Collection<T> all) throws BadRequestException {
+        return select(request, all, Integer.MAX_VALUE);
+    }
+
+    /// Like [#page], for a list that also has a `limit` parameter.
+    ///
+    /// @param limit the max number of items if the query selects no page
+    public Page<J> page(AdminRequest request, Collection<T> all, int limit)
+            throws BadRequestException {
+        if (!request.query("page", "").isEmpty() && !request.query("limit", "").isEmpty()) {
+            throw new BadRequestException(
+                    "limit", "limit cannot be combined with page", "pageSize");
+        }
+        return select(request, all, limit);
+    }
+
+    private Page<J> select(AdminRequest request, Collection<T> all, int limit)
             throws BadRequestException {
         List<T> found = sorted(request, filterByName(request, all));
-        Map<String, Object> fields = new LinkedHashMap<>(extraFields);
-        String page = request.query("page", "");
-        if (!page.isEmpty()) {
-            int size = request.query("pageSize", DEFAULT_PAGE_SIZE, MAX_PAGE_SIZE);
-            int pages = Math.max(1, (found.size() + size - 1) / size);
-            // The list may have shrunk, so clamp the page number to the last page.
-            int number = Math.min(pages, request.query("page", 1, Integer.MAX_VALUE));
-            fields.put("total", all.size());
-            fields.put("found", found.size());
-            fields.put("page", number);
-            fields.put("pages", pages);
-            found = found.subList((number - 1) * size, Math.min(found.size(), number * size));
+        if (request.query("page", "").isEmpty()) {
+            return new Page<>(
+                    null, null, null, null, found.stream().limit(limit).map(toJson).toList());
         }
-        fields.put("items", found.stream().map(toJson).toList());
-        request.respond(200, fields);
+        int size = request.query("pageSize", DEFAULT_PAGE_SIZE, MAX_PAGE_SIZE);
+        int pages = Math.max(1, (found.size() + size - 1) / size);
+        // The list may have shrunk, so clamp the page number to the last page.
+        int number = Math.min(pages, request.query("page", 1, Integer.MAX_VALUE));
+        List<T> items = found.subList((number - 1) * size, Math.min(found.size(), number * size));
+        return new Page<>(
+                all.size(), found.size(), number, pages, items.stream().map(toJson).toList());
     }
 
     private List<T> filterByName(AdminRequest request, Collection<T> all)
@@ -80,7 +108,7 @@ public record ListPager<T>(
                     String.join(", ", new TreeMap<>(comparators).keySet()));
         }
         List<T> sorted = new ArrayList<>(items);
-        // The sort is stable, so equal items stay in name order.
+        // The sort is stable, so equal items keep their order.
         sorted.sort(request.queryFlag("reverse") ? order.reversed() : order);
         return sorted;
     }

@@ -5,6 +5,8 @@ import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.ListPager;
+import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
@@ -14,10 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -36,18 +35,21 @@ record ConsumerGroupAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGrou
                         HttpMethod.GET,
                         GROUPS,
                         AdminPermission.READ,
+                        ResponseType.pageOf(ConsumerGroupJson.class),
                         groups,
                         ConsumerGroupAdminCalls::groups),
                 TopicRouteFactory.route(
                         HttpMethod.GET,
                         GROUP,
                         AdminPermission.READ,
+                        ResponseType.of(ConsumerGroupDetailsJson.class),
                         groups,
                         ConsumerGroupAdminCalls::showGroup),
                 TopicRouteFactory.route(
                         HttpMethod.PUT,
                         GROUP_OFFSETS,
                         AdminPermission.CHANGE,
+                        ResponseType.of(OffsetResetJson.class),
                         groups,
                         this::resetOffsets));
     }
@@ -56,13 +58,10 @@ record ConsumerGroupAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGrou
         Consumer<List<ConsumerGroupAdmin.Group>> response =
                 request.onLoop(
                         all ->
-                                request.respond(
-                                        200,
-                                        Map.of(
-                                                "items",
-                                                all.stream()
-                                                        .map(ConsumerGroupAdminCalls::groupSummary)
-                                                        .toList())));
+                                ListPager.of(ConsumerGroupJson.class, ConsumerGroupJson::name)
+                                        .respond(
+                                                request,
+                                                all.stream().map(ConsumerGroupJson::of).toList()));
         respond(request, groups.list(), response);
     }
 
@@ -86,14 +85,6 @@ record ConsumerGroupAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGrou
                 });
     }
 
-    private static Map<String, Object> groupSummary(ConsumerGroupAdmin.Group group) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("name", group.name());
-        fields.put("state", group.state());
-        fields.put("protocol", group.protocol());
-        return fields;
-    }
-
     private static void showGroup(AdminRequest request, ConsumerGroupAdmin groups) {
         Consumer<ConsumerGroupAdmin.Details> response =
                 request.onLoop(
@@ -105,7 +96,7 @@ record ConsumerGroupAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGrou
                                         "consumer group not found: '" + details.name() + "'",
                                         "");
                             } else {
-                                request.respond(200, groupDetails(details));
+                                request.respond(200, ConsumerGroupDetailsJson.of(details));
                             }
                         });
         respond(request, groups.describe(request.pathParam(0)), response);
@@ -169,43 +160,11 @@ record ConsumerGroupAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGrou
             case ConsumerGroupAdmin.ResetOutcome.Rejected(String message) ->
                     request.respondError(409, "not-moved", message, "");
             case ConsumerGroupAdmin.ResetOutcome.Done(
-                            List<ConsumerGroupAdmin.OffsetChange> moves) -> {
-                List<Map<String, Object>> partitions = new ArrayList<>();
-                for (ConsumerGroupAdmin.OffsetChange move : moves) {
-                    Map<String, Object> fields = new LinkedHashMap<>();
-                    fields.put("partition", move.partition());
-                    fields.put("from", move.from());
-                    fields.put("to", move.to());
-                    partitions.add(fields);
-                }
-                request.respond(200, Map.of("dryRun", dryRun, "partitions", partitions));
-            }
+                            List<ConsumerGroupAdmin.OffsetChange> moves) ->
+                    request.respond(
+                            200,
+                            new OffsetResetJson(
+                                    dryRun, moves.stream().map(OffsetChangeJson::of).toList()));
         }
-    }
-
-    private static Map<String, Object> groupDetails(ConsumerGroupAdmin.Details details) {
-        List<Map<String, Object>> members = new ArrayList<>();
-        for (ConsumerGroupAdmin.Member member : details.members()) {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("id", member.id());
-            fields.put("client", member.client());
-            fields.put("host", member.host());
-            members.add(fields);
-        }
-        List<Map<String, Object>> positions = new ArrayList<>();
-        for (ConsumerGroupAdmin.GroupOffset position : details.offsets()) {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("topic", position.topic());
-            fields.put("partition", position.partition());
-            fields.put("offset", position.offset());
-            fields.put("end", position.end());
-            fields.put("lag", position.lag());
-            positions.add(fields);
-        }
-        Map<String, Object> response = new LinkedHashMap<>();
-        response.put("name", details.name());
-        response.put("members", members);
-        response.put("positions", positions);
-        return response;
     }
 }

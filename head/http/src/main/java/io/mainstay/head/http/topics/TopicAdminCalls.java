@@ -4,6 +4,9 @@ import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.ListPager;
+import io.mainstay.head.http.router.NamedJson;
+import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicChangeOutcome;
@@ -15,7 +18,6 @@ import io.vertx.core.http.HttpMethod;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -36,32 +38,41 @@ record TopicAdminCalls(@Nullable TopicStore logs) {
                         HttpMethod.GET,
                         TOPICS,
                         AdminPermission.READ,
+                        ResponseType.pageOf(TopicJson.class),
                         logs,
                         TopicAdminCalls::listTopics),
                 TopicRouteFactory.route(
                         HttpMethod.GET,
                         TOPIC,
                         AdminPermission.READ,
+                        ResponseType.of(TopicDetailsJson.class),
                         logs,
                         TopicAdminCalls::showTopic),
                 TopicRouteFactory.route(
-                        HttpMethod.PUT, TOPIC, AdminPermission.CHANGE, logs, TopicAdminCalls::put),
+                        HttpMethod.PUT,
+                        TOPIC,
+                        AdminPermission.CHANGE,
+                        ResponseType.of(NamedJson.class),
+                        logs,
+                        TopicAdminCalls::put),
                 TopicRouteFactory.route(
                         HttpMethod.DELETE,
                         TOPIC,
                         AdminPermission.CHANGE,
+                        ResponseType.of(NamedJson.class),
                         logs,
                         TopicAdminCalls::delete),
                 TopicRouteFactory.route(
                         HttpMethod.GET,
                         RECORDS,
                         AdminPermission.CHANGE,
+                        ResponseType.of(TopicRecordsJson.class),
                         logs,
                         TopicRecordCalls::browse));
     }
 
     private static void listTopics(AdminRequest request, TopicStore logs) {
-        List<Map<String, Object>> items = new ArrayList<>();
+        List<TopicJson> items = new ArrayList<>();
         for (TopicView topic : logs.topics().all()) {
             long records = 0;
             long bytes = 0;
@@ -70,14 +81,9 @@ record TopicAdminCalls(@Nullable TopicStore logs) {
                 records += position == null ? 0 : position.end() - position.start();
                 bytes += position == null ? 0 : position.bytes();
             }
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("name", topic.name());
-            fields.put("partitions", topic.partitions());
-            fields.put("records", records);
-            fields.put("bytes", bytes);
-            items.add(fields);
+            items.add(new TopicJson(topic.name(), topic.partitions(), records, bytes));
         }
-        request.respond(200, Map.of("items", items));
+        ListPager.of(TopicJson.class, TopicJson::name).respond(request, items);
     }
 
     private static @Nullable TopicView findTopic(AdminRequest request, TopicStore logs) {
@@ -94,28 +100,22 @@ record TopicAdminCalls(@Nullable TopicStore logs) {
         if (topic == null) {
             return;
         }
-        List<Map<String, @Nullable Object>> partitions = new ArrayList<>();
+        List<PartitionJson> partitions = new ArrayList<>();
         for (int i = 0; i < topic.partitions(); i++) {
-            PartitionOffsets position = logs.localOffsets(topic, i);
-            Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-            fields.put("partition", i);
-            fields.put("raftGroup", topic.raftGroups().get(i));
-            fields.put("start", position == null ? null : position.start());
-            fields.put("end", position == null ? null : position.end());
-            fields.put("bytes", position == null ? null : position.bytes());
-            partitions.add(fields);
+            partitions.add(PartitionJson.of(topic, i, logs.localOffsets(topic, i)));
         }
         Map<String, String> settings = new TreeMap<>();
         for (TopicSetting setting : TopicSetting.values()) {
             settings.put(setting.key(), topic.setting(setting));
         }
-        Map<String, Object> response = new LinkedHashMap<>();
-        response.put("name", topic.name());
-        response.put("id", topic.id().toString());
-        response.put("partitions", partitions);
-        response.put("changed", topic.settings());
-        response.put("settings", settings);
-        request.respond(200, response);
+        request.respond(
+                200,
+                new TopicDetailsJson(
+                        topic.name(),
+                        topic.id().toString(),
+                        partitions,
+                        topic.settings(),
+                        settings));
     }
 
     /// Creates the topic or, if it exists, adds partitions and applies the given settings.
@@ -158,7 +158,7 @@ record TopicAdminCalls(@Nullable TopicStore logs) {
     }
 
     private static void change(AdminRequest request, TopicStore logs, TopicChange change) {
-        change(request, logs, change, () -> request.respond(200, Map.of("name", change.name())));
+        change(request, logs, change, () -> request.respond(200, new NamedJson(change.name())));
     }
 
     private static void change(

@@ -94,37 +94,37 @@ final class TopicRecordCalls {
             request.respondError(409, "not-read", result.error(), "");
             return;
         }
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("items", result.records().stream().map(TopicRecordCalls::toJson).toList());
-        fields.put("next", result.next());
-        request.respond(200, fields);
+        request.respond(
+                200,
+                new TopicRecordsJson(
+                        result.records().stream().map(TopicRecordCalls::toJson).toList(),
+                        result.next()));
     }
 
-    private static Map<String, @Nullable Object> toJson(RecordPreview record) {
-        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        fields.put("offset", record.offset());
-        fields.put("timeMs", record.timeMs());
+    private static TopicRecordJson toJson(RecordPreview record) {
         byte[] key = record.key();
-        fields.put("key", key == null ? null : textOrHex(key));
-        fields.put("bytes", record.bytes());
         byte[] value = record.value();
         boolean truncated = value != null && value.length < record.bytes();
         String text =
                 value == null ? "" : PayloadText.decodeUtf8(ByteBuffer.wrap(value), truncated);
-        fields.put(
-                "payload",
+        String payload =
                 value == null
                         ? null
-                        : text == null ? PayloadText.base64(ByteBuffer.wrap(value)) : text);
-        fields.put("encoding", text == null ? "base64" : "text");
-        fields.put("truncated", truncated);
-        Map<String, @Nullable Object> headers = new LinkedHashMap<>();
+                        : text == null ? PayloadText.base64(ByteBuffer.wrap(value)) : text;
+        Map<String, @Nullable String> headers = new LinkedHashMap<>();
         for (RecordSearch.Header header : record.headers()) {
             byte[] headerValue = header.value();
             headers.put(header.name(), headerValue == null ? null : textOrHex(headerValue));
         }
-        fields.put("headers", headers);
-        return fields;
+        return new TopicRecordJson(
+                record.offset(),
+                record.timeMs(),
+                key == null ? null : textOrHex(key),
+                record.bytes(),
+                payload,
+                text == null ? "base64" : "text",
+                truncated,
+                headers);
     }
 
     /// Returns the bytes as UTF-8 text, or as hex if they are not valid UTF-8.

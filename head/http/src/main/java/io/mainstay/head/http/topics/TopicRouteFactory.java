@@ -4,6 +4,7 @@ import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.ResponseType;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -25,12 +26,14 @@ final class TopicRouteFactory {
             HttpMethod method,
             String path,
             AdminPermission permission,
+            ResponseType response,
             @Nullable T service,
             ServiceHandler<T> handler) {
         return new AdminRoute(
                 method,
                 path,
                 permission,
+                response,
                 request -> {
                     if (service == null) {
                         request.respondError(

@@ -5,6 +5,9 @@ import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.ListPager;
+import io.mainstay.head.http.router.NamedJson;
+import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.transactions.api.JobOutcome;
 import io.mainstay.transactions.api.JobScheduler;
 import io.mainstay.transactions.api.ScheduledJob;
@@ -12,10 +15,7 @@ import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
 
-import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 
 /// `/api/v1/jobs`: manages jobs, which call a service on a schedule.
@@ -31,17 +31,37 @@ record JobCalls(@Nullable JobScheduler jobs) {
 
     List<AdminRoute> routes() {
         return List.of(
-                route(HttpMethod.GET, "", AdminPermission.READ, JobCalls::list),
-                route(HttpMethod.PUT, "/{job}", AdminPermission.CHANGE, JobCalls::put),
-                route(HttpMethod.DELETE, "/{job}", AdminPermission.CHANGE, JobCalls::remove));
+                route(
+                        HttpMethod.GET,
+                        "",
+                        AdminPermission.READ,
+                        ResponseType.pageOf(JobJson.class),
+                        JobCalls::list),
+                route(
+                        HttpMethod.PUT,
+                        "/{job}",
+                        AdminPermission.CHANGE,
+                        ResponseType.of(NamedJson.class),
+                        JobCalls::put),
+                route(
+                        HttpMethod.DELETE,
+                        "/{job}",
+                        AdminPermission.CHANGE,
+                        ResponseType.of(NamedJson.class),
+                        JobCalls::remove));
     }
 
     private AdminRoute route(
-            HttpMethod method, String subPath, AdminPermission permission, JobHandler handler) {
+            HttpMethod method,
+            String subPath,
+            AdminPermission permission,
+            ResponseType response,
+            JobHandler handler) {
         return new AdminRoute(
                 method,
                 "/api/v1/jobs" + subPath,
                 permission,
+                response,
                 request -> {
                     if (jobs == null) {
                         request.respondError(
@@ -53,25 +73,8 @@ record JobCalls(@Nullable JobScheduler jobs) {
     }
 
     private static void list(JobScheduler service, AdminRequest request) {
-        request.respond(
-                200, Map.of("items", service.all().stream().map(JobCalls::toJson).toList()));
-    }
-
-    private static Map<String, @Nullable Object> toJson(ScheduledJob job) {
-        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        fields.put("name", job.name());
-        fields.put("schedule", job.schedule());
-        fields.put("zone", job.zone());
-        fields.put("target", job.target());
-        fields.put("payload", job.payload());
-        fields.put("next", job.nextMs() == ScheduledJob.NEVER ? null : formatTime(job.nextMs()));
-        fields.put("last", job.lastMs() == 0 ? null : formatTime(job.lastMs()));
-        fields.put("lastTransaction", job.lastGid());
-        return fields;
-    }
-
-    private static String formatTime(long unixMs) {
-        return Instant.ofEpochMilli(unixMs).toString();
+        ListPager.of(JobJson.class, JobJson::name)
+                .respond(request, service.all().stream().map(JobJson::of).toList());
     }
 
     private static void put(JobScheduler service, AdminRequest request) {
@@ -113,7 +116,7 @@ record JobCalls(@Nullable JobScheduler jobs) {
 
     private static void respond(AdminRequest request, JobOutcome outcome) {
         switch (outcome) {
-            case JobOutcome.Done _ -> request.respond(200, Map.of("name", request.pathParam(0)));
+            case JobOutcome.Done _ -> request.respond(200, new NamedJson(request.pathParam(0)));
             case JobOutcome.NotFound _ ->
                     request.respondError(
                             404, "no-job", "job not found: '" + request.pathParam(0) + "'", "");

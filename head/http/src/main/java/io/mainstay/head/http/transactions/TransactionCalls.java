@@ -5,6 +5,8 @@ import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.ListPager;
+import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
@@ -18,9 +20,8 @@ import io.vertx.core.http.HttpMethod;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -51,9 +52,20 @@ final class TransactionCalls {
                         "/api/v1/transaction-differences",
                         "",
                         AdminPermission.READ,
+                        ResponseType.pageOf(DiscrepancyJson.class),
                         TransactionCalls::listDiscrepancies),
-                route(HttpMethod.GET, "", AdminPermission.READ, this::list),
-                route(HttpMethod.GET, "/{gid}", AdminPermission.READ, this::show),
+                route(
+                        HttpMethod.GET,
+                        "",
+                        AdminPermission.READ,
+                        ResponseType.of(TransactionsJson.class),
+                        this::list),
+                route(
+                        HttpMethod.GET,
+                        "/{gid}",
+                        AdminPermission.READ,
+                        ResponseType.of(TransactionJson.class),
+                        this::show),
                 operationRoute(OperatorAction.RETRY),
                 operationRoute(OperatorAction.COMPENSATE),
                 operationRoute(OperatorAction.SKIP),
@@ -63,8 +75,9 @@ final class TransactionCalls {
     private AdminRoute operationRoute(OperatorAction action) {
         return route(
                 HttpMethod.POST,
-                "/{gid}/" + TransactionJson.lowerCaseName(action),
+                "/{gid}/" + lowerCaseName(action),
                 AdminPermission.CHANGE,
+                ResponseType.of(TransactionJson.class),
                 (service, request) -> operate(service, request, action));
     }
 
@@ -72,8 +85,9 @@ final class TransactionCalls {
             HttpMethod method,
             String subPath,
             AdminPermission permission,
+            ResponseType response,
             TransactionHandler handler) {
-        return route(method, "/api/v1/transactions", subPath, permission, handler);
+        return route(method, "/api/v1/transactions", subPath, permission, response, handler);
     }
 
     private AdminRoute route(
@@ -81,11 +95,13 @@ final class TransactionCalls {
             String path,
             String subPath,
             AdminPermission permission,
+            ResponseType response,
             TransactionHandler handler) {
         return new AdminRoute(
                 method,
                 path + subPath,
                 permission,
+                response,
                 request -> {
                     if (transactions == null) {
                         request.respondError(
@@ -121,29 +137,29 @@ final class TransactionCalls {
         int limit = request.query("limit", DEFAULT_LIMIT, MAX_LIMIT);
         List<GlobalTransaction> found =
                 service.list(filter, parseCursor(request.query("after", "")), limit);
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("items", found.stream().map(TransactionJson::summary).toList());
-        if (found.size() == limit) {
-            fields.put("next", found.getLast().createdMs() + "-" + found.getLast().gid());
-        }
-        request.respond(200, fields);
+        String next =
+                found.size() == limit
+                        ? found.getLast().createdMs() + "-" + found.getLast().gid()
+                        : null;
+        request.respond(
+                200,
+                new TransactionsJson(found.stream().map(TransactionRowJson::of).toList(), next));
     }
 
     private static void listDiscrepancies(
             GlobalTransactionCoordinator service, AdminRequest request) {
-        request.respond(
-                200,
-                Map.of(
-                        "items",
-                        service.discrepancies().stream()
-                                .map(
-                                        each ->
-                                                Map.of(
-                                                        "service", each.service(),
-                                                        "gid", each.gid(),
-                                                        "branch", each.branch(),
-                                                        "what", each.description()))
-                                .toList()));
+        List<DiscrepancyJson> items =
+                service.discrepancies().stream()
+                        .map(
+                                each ->
+                                        new DiscrepancyJson(
+                                                each.service(),
+                                                each.gid(),
+                                                each.branch(),
+                                                each.description()))
+                        .toList();
+        ListPager.of(DiscrepancyJson.class, each -> each.service() + " " + each.gid())
+                .respond(request, items);
     }
 
     /// The values of the `state` query parameter, which filters in addition to `status`.
@@ -177,7 +193,7 @@ final class TransactionCalls {
             return null;
         }
         for (E value : values) {
-            if (TransactionJson.lowerCaseName(value).equals(text)) {
+            if (lowerCaseName(value).equals(text)) {
                 return value;
             }
         }
@@ -185,7 +201,7 @@ final class TransactionCalls {
                 name,
                 name + " has an invalid value: '" + text + "'",
                 Arrays.stream(values)
-                        .map(TransactionJson::lowerCaseName)
+                        .map(TransactionCalls::lowerCaseName)
                         .collect(Collectors.joining(", ")));
     }
 
@@ -210,7 +226,7 @@ final class TransactionCalls {
         if (found.isEmpty()) {
             respondNotFound(request);
         } else {
-            request.respond(200, TransactionJson.details(found.get()));
+            request.respond(200, TransactionJson.of(found.get()));
         }
     }
 
@@ -250,7 +266,7 @@ final class TransactionCalls {
                                     outcome -> {
                                         AdminAuditLog.log(
                                                 request.principal(),
-                                                TransactionJson.lowerCaseName(action)
+                                                lowerCaseName(action)
                                                         + " of transaction "
                                                         + request.pathParam(0),
                                                 outcome.getClass().getSimpleName());
@@ -262,7 +278,7 @@ final class TransactionCalls {
     private static void respond(AdminRequest request, TransactionOutcome outcome) {
         switch (outcome) {
             case TransactionOutcome.Done(var transaction) ->
-                    request.respond(200, TransactionJson.details(transaction));
+                    request.respond(200, TransactionJson.of(transaction));
             case TransactionOutcome.NotFound() -> respondNotFound(request);
             case TransactionOutcome.Conflict(var _, String why) ->
                     request.respondError(409, "status", why, "");
@@ -275,5 +291,9 @@ final class TransactionCalls {
             case TransactionOutcome.Unknown(String why) ->
                     request.respondError(503, "unknown", why, "");
         }
+    }
+
+    static String lowerCaseName(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT);
     }
 }

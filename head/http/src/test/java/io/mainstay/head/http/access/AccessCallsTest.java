@@ -59,7 +59,7 @@ class AccessCallsTest {
                 .isEqualTo("everybody on this machine");
         assertThat(api.get("//metrics").status()).isEqualTo(200);
         assertThat(api.get("/history").json().path("series").toString())
-                .isEqualTo("{\"beatsPerSecond\":2}");
+                .isEqualTo("{\"beatsPerSecond\":[2]}");
         assertThat(api.get("/history", AdminFixture.as("rabbit")).json().path("series").size())
                 .isEqualTo(2);
         for (String closed :

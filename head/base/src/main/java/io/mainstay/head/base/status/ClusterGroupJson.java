@@ -1,0 +1,8 @@
+package io.mainstay.head.base.status;
+
+import java.util.List;
+import java.util.Map;
+
+/// A raft group, as reported by all its replicas.
+public record ClusterGroupJson(
+        String name, int leader, List<Integer> voters, long endOffset, Map<Integer, Long> behind) {}

@@ -1,0 +1,4 @@
+package io.mainstay.head.base.status;
+
+/// The node that a request applied to.
+public record NodeNumberJson(int node) {}

@@ -1,0 +1,11 @@
+package io.mainstay.head.http.access;
+
+import java.util.List;
+import java.util.Map;
+
+/// The access rule of each port, and the clients that connected without credentials.
+record AccessJson(
+        boolean users,
+        Map<String, String> openTo,
+        List<String> keptOpen,
+        List<AnonymousClientJson> clients) {}

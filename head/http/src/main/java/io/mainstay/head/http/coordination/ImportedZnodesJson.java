@@ -1,0 +1,4 @@
+package io.mainstay.head.http.coordination;
+
+/// The result of importing znodes.
+record ImportedZnodesJson(int imported, long zxid) {}

@@ -1,0 +1,4 @@
+package io.mainstay.head.http.coordination;
+
+/// The result of releasing a lock.
+record ReleasedJson(boolean released) {}

@@ -1,0 +1,20 @@
+package io.mainstay.head.http.gateway;
+
+import io.mainstay.gateway.route.RouteExplanation;
+
+import java.util.List;
+
+/// The effect of one filter.
+///
+/// @param changes the changes to the request
+/// @param onAnswer the changes to the response
+record FilterStepJson(String filter, List<String> changes, List<String> onAnswer) {
+
+    static FilterStepJson of(RouteExplanation.FilterStep step, RouteRedactor redactor) {
+
+        return new FilterStepJson(
+                redactor.redactFilter(step.filter()),
+                redactor.redactChanges(step.requestChanges()),
+                step.responseChanges());
+    }
+}

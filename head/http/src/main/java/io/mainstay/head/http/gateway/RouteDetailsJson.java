@@ -1,0 +1,32 @@
+package io.mainstay.head.http.gateway;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+
+import io.mainstay.gateway.route.Route;
+
+import java.util.List;
+import java.util.Map;
+
+/// A gateway route, with its timeouts.
+///
+/// @param longestMs the worst-case duration of a request
+/// @param longest the components of `longestMs`
+record RouteDetailsJson(
+        @JsonUnwrapped RouteSummaryJson summary,
+        Map<String, String> metadata,
+        long connectTimeoutMs,
+        long responseTimeoutMs,
+        long longestMs,
+        List<String> longest) {
+
+    static RouteDetailsJson of(Route route, RouteRedactor redactor) {
+
+        return new RouteDetailsJson(
+                RouteSummaryJson.of(route, redactor),
+                route.definition().metadata(),
+                route.connectTimeoutMs(),
+                route.responseTimeoutMs(),
+                route.worstCase().ms(),
+                route.worstCase().parts());
+    }
+}

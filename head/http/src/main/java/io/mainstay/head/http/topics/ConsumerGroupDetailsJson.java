@@ -1,0 +1,18 @@
+package io.mainstay.head.http.topics;
+
+import io.mainstay.topics.api.ConsumerGroupAdmin;
+
+import java.util.List;
+
+/// The members and committed offsets of a consumer group.
+record ConsumerGroupDetailsJson(
+        String name, List<ConsumerGroupMemberJson> members, List<CommittedOffsetJson> positions) {
+
+    static ConsumerGroupDetailsJson of(ConsumerGroupAdmin.Details details) {
+
+        return new ConsumerGroupDetailsJson(
+                details.name(),
+                details.members().stream().map(ConsumerGroupMemberJson::of).toList(),
+                details.offsets().stream().map(CommittedOffsetJson::of).toList());
+    }
+}

@@ -1,0 +1,38 @@
+package io.mainstay.head.http.transactions;
+
+import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.TransactionKind;
+
+/// A global transaction, as listed.
+///
+/// @param stopped whether an operator ended it without calls to its remaining branches
+/// @param skipped whether an operator skipped one of its calls
+record TransactionRowJson(
+        String gid,
+        String mode,
+        String status,
+        int branches,
+        long createdMs,
+        long changedMs,
+        boolean heldUp,
+        boolean parked,
+        boolean stopped,
+        boolean skipped,
+        String problem) {
+
+    static TransactionRowJson of(GlobalTransaction transaction) {
+
+        return new TransactionRowJson(
+                transaction.gid(),
+                TransactionCalls.lowerCaseName(TransactionKind.of(transaction)),
+                TransactionCalls.lowerCaseName(transaction.status()),
+                transaction.branches().size(),
+                transaction.createdMs(),
+                transaction.changedMs(),
+                transaction.isStalled(),
+                transaction.isParked(),
+                transaction.isStopped(),
+                transaction.hasSkippedCalls(),
+                transaction.hasEnded() ? transaction.reason() : transaction.problem());
+    }
+}

@@ -1,0 +1,275 @@
+package io.mainstay.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.mainstay.server.node.ServerNode;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Checks the admin API of a node with all domains against `openapi.yaml`: the paging of every
+/// list, and the stats that domains add to the overview.
+class AdminApiResponsesTest {
+
+    private static final JsonMapper MAPPER = JsonMapper.builder().build();
+    private static final String PASSWORD = "root password";
+    private static final List<String> NAMES = List.of("a1", "a2", "a3");
+
+    /// Lists that can be too large to read whole. A request reads a bounded number of items from a
+    /// position.
+    private static final Set<String> READ_BY_CURSOR =
+            Set.of(
+                    "/transactions",
+                    "/coordination/znodes",
+                    "/messaging/queues/{queue}/messages",
+                    "/messaging/topics/{topic}/partitions/{partition}/records");
+
+    /// Lists that only clients of other protocols can fill.
+    private static final Set<String> EMPTY =
+            Set.of(
+                    "/registry/subscribers",
+                    "/transaction-differences",
+                    "/messaging/connections",
+                    "/messaging/channels",
+                    "/messaging/consumers");
+
+    private static ServerNode node;
+    private static HttpClient client;
+    private static JsonNode document;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        node = LoopbackNode.start(directory, Map.of());
+        client = HttpClient.newHttpClient();
+        change("PUT", "/users/root", "{'password':'" + PASSWORD + "'}");
+        String yaml = send("GET", "/openapi.yaml", "").body();
+        document =
+                MAPPER.valueToTree(new Load(LoadSettings.builder().build()).loadFromString(yaml));
+        for (String name : NAMES) {
+            populate(name);
+        }
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> get("/messaging/groups"));
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        node.close();
+    }
+
+    /// Adds an item to every list.
+    private static void populate(String name) throws Exception {
+        String instance = "{'host':'127.0.0.1','port':1}";
+        change("PUT", "/users/" + name, "{'role':'VIEWER'}");
+        change("PUT", "/registry/instances/a1/" + name, instance);
+        change("PUT", "/registry/instances/" + name + "/a1", instance);
+        change("PUT", "/registry/instances/a1/a1?namespace=" + name, instance);
+        change(
+                "PUT",
+                "/jobs/" + name,
+                "{'schedule':'2999-01-01T00:00:00Z','target':'lb://a1/run'}");
+        change(
+                "PUT",
+                "/gateway/routes/" + name,
+                "{'uri':'lb://a1','predicates':['Path=/" + name + "']}");
+        change("PUT", "/messaging/vhosts/" + name, "{}");
+        change("PUT", "/messaging/queues/" + name, "{}");
+        change(
+                "POST",
+                "/messaging/bindings",
+                "{'source':'amq.direct','destination':'" + name + "'}");
+        change(
+                "PUT",
+                "/messaging/policies/" + name,
+                "{'pattern':'x','definition':{'max-length':1}}");
+        change("PUT", "/messaging/permissions/" + name, "{'read':'.*'}");
+        change("PUT", "/messaging/vhost-limits/" + name + "/max-queues", "{'most':1}");
+        change("PUT", "/messaging/user-limits/" + name + "/max-channels", "{'most':1}");
+        change("PUT", "/messaging/topics/" + name, "{}");
+        // The first request creates the offsets topic, which the coordinator then loads.
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(
+                        () ->
+                                change(
+                                        "PUT",
+                                        "/messaging/groups/" + name + "/topics/" + name,
+                                        "{'to':'earliest'}"));
+        String session =
+                change("POST", "/coordination/sessions", "{'timeoutMs':3600000}")
+                        .path("session")
+                        .asString();
+        change("PUT", "/coordination/locks/" + name, "{'session':'" + session + "'}");
+        change("POST", "/coordination/counters/" + name, "{}");
+        change("POST", "/coordination/filters/" + name, "{'add':['k'],'expected':10}");
+        change("PUT", "/coordination/caches/" + name + "/k", "{'value':'v'}");
+    }
+
+    private static HttpResponse<String> send(String method, String path, String body)
+            throws Exception {
+        byte[] credentials = ("root:" + PASSWORD).getBytes(StandardCharsets.UTF_8);
+        HttpRequest request =
+                HttpRequest.newBuilder(URI.create(node.addresses().get("http") + "/api/v1" + path))
+                        .timeout(Duration.ofMinutes(1))
+                        .header(
+                                "Authorization",
+                                "Basic " + Base64.getEncoder().encodeToString(credentials))
+                        .method(
+                                method,
+                                HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
+                        .build();
+        return client.send(request, HttpResponse.BodyHandlers.ofString());
+    }
+
+    private static JsonNode change(String method, String path, String body) throws Exception {
+        HttpResponse<String> response = send(method, path, body);
+        assertThat(response.statusCode()).as("%s: %s", path, response.body()).isIn(200, 201);
+        return MAPPER.readTree(response.body());
+    }
+
+    private static JsonNode get(String path) throws Exception {
+        return change("GET", path, "");
+    }
+
+    private static JsonNode resolve(JsonNode schema) {
+        return schema.has("$ref")
+                ? document.at(schema.get("$ref").asString().substring(1))
+                : schema;
+    }
+
+    /// Returns the schema of a field; a missing node if there is none.
+    private static JsonNode property(JsonNode reference, String name) {
+        JsonNode schema = resolve(reference);
+        for (JsonNode part : schema.path("allOf")) {
+            if (!property(part, name).isMissingNode()) {
+                return property(part, name);
+            }
+        }
+        return resolve(schema.path("properties").path(name));
+    }
+
+    /// Returns the paths of all GET routes that respond with `items`, except [#READ_BY_CURSOR].
+    static List<String> lists() {
+        List<String> lists = new ArrayList<>();
+        for (Map.Entry<String, JsonNode> path : document.path("paths").properties()) {
+            JsonNode schema =
+                    path.getValue().at("/get/responses/200/content/application~1json/schema");
+            if (!property(schema, "items").isMissingNode()) {
+                lists.add(path.getKey().substring("/api/v1".length()));
+            }
+        }
+        assertThat(lists).containsAll(READ_BY_CURSOR).containsAll(EMPTY);
+        lists.removeAll(READ_BY_CURSOR);
+        return lists;
+    }
+
+    /// Returns the items without their numbers, because ages and rates change between requests.
+    private static List<String> items(JsonNode list) {
+        return list.get("items")
+                .valueStream()
+                .map(item -> item.toString().replaceAll(":-?\\d[\\d.E-]*", ""))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("lists")
+    void listIsWholeUnlessAPageIsRequested(String template) throws Exception {
+        assertThat(
+                        document.path("paths")
+                                .path("/api/v1" + template)
+                                .at("/get/parameters")
+                                .toString())
+                .contains("parameters/Page\"", "parameters/PageSize\"", "parameters/Sort\"");
+        String path = template.replace("{service}", "a1");
+        JsonNode whole = get(path);
+        List<String> all = items(whole);
+        assertThat(whole.propertyNames()).doesNotContain("found", "page", "pages");
+        assertThat(all).hasSizeGreaterThanOrEqualTo(EMPTY.contains(path) ? 0 : NAMES.size());
+
+        int pages = Math.max(1, (all.size() + 1) / 2);
+        List<String> paged = new ArrayList<>();
+        for (int number = 1; number <= pages; number++) {
+            JsonNode page = get(path + "?pageSize=2&page=" + number);
+            assertThat(List.of("total", "found", "page", "pages"))
+                    .map(field -> page.get(field).asInt())
+                    .containsExactly(all.size(), all.size(), number, pages);
+            assertThat(items(page)).hasSizeLessThanOrEqualTo(2);
+            paged.addAll(items(page));
+        }
+        assertThat(paged).isEqualTo(all);
+
+        JsonNode none = get(path + "?page=7&name=no-such-item");
+        assertThat(items(none)).isEmpty();
+        assertThat(none.get("total").asInt()).isEqualTo(all.size());
+        assertThat(none.get("page").asInt()).isEqualTo(1);
+        for (String invalid : List.of("page=0", "page=1&pageSize=501", "sort=no-such-field")) {
+            assertThat(send("GET", path + "?" + invalid, "").statusCode())
+                    .as(invalid)
+                    .isEqualTo(400);
+        }
+    }
+
+    @Test
+    void listIsFilteredAndSortedBeforeItIsPaged() throws Exception {
+        assertThat(
+                        get("/users?name=A&sort=createdMs&reverse=true&page=1&pageSize=2")
+                                .findValuesAsString("name"))
+                .containsExactly("a3", "a2");
+        // Every value of this field is null.
+        assertThat(get("/jobs?sort=last").findValuesAsString("name")).isEqualTo(NAMES);
+    }
+
+    @Test
+    void limitBoundsAListAndCannotBeCombinedWithAPage() throws Exception {
+        JsonNode limited = get("/coordination/sessions?limit=2");
+
+        assertThat(items(limited)).hasSize(2);
+        assertThat(limited.get("total").asInt()).isEqualTo(NAMES.size());
+        assertThat(send("GET", "/coordination/sessions?limit=2&page=1", "").statusCode())
+                .isEqualTo(400);
+    }
+
+    /// The domains report these stats as maps, so there is no record to compare.
+    @Test
+    void overviewHasExactlyTheDescribedFields() throws Exception {
+        assertHasFields("overview", get("/overview"), document.at("/components/schemas/Overview"));
+    }
+
+    private static void assertHasFields(String path, JsonNode value, JsonNode schema) {
+        List<String> described = new ArrayList<>(schema.path("properties").propertyNames());
+        schema.path("allOf")
+                .forEach(
+                        part -> described.addAll(resolve(part).path("properties").propertyNames()));
+        if (!described.isEmpty()) {
+            assertThat(value.propertyNames())
+                    .as(path)
+                    .containsExactlyInAnyOrderElementsOf(described);
+            described.forEach(
+                    name ->
+                            assertHasFields(
+                                    path + "." + name, value.get(name), property(schema, name)));
+        }
+    }
+}
