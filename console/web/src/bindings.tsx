@@ -133,7 +133,7 @@ function BindingEnd({ vhost, binding, end }: { vhost: string; binding: Binding; 
 
 function BindDialog({ vhost, of, onResult, close }: { vhost: string; of: Partial<Binding>; onResult: (what: string) => void; close: () => void }) {
   const run = async (fields: FormData) => {
-    const binding: Binding = {
+    const binding: Omit<Binding, "vhost"> = {
       source: of.source ?? textOf(fields, "source"),
       destination: of.destination ?? textOf(fields, "destination"),
       toExchange: of.toExchange ?? textOf(fields, "kind") === "exchange",

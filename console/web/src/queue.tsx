@@ -391,7 +391,7 @@ function exactDuration(ms: number): string {
 }
 
 /** Labels and formats the effective settings. An unknown setting keeps its API name. */
-function labelSettings(settings: Record<string, unknown>): Record<string, unknown> {
+function labelSettings(settings: NonNullable<QueueInfo["settings"]>): Record<string, unknown> {
   const labelled: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(settings)) {
     const limit = LIMITS[name];

@@ -5,15 +5,14 @@ import { Choice, Field, textOf } from "./forms";
 import { bytes, count, dateTime } from "./format";
 import { indented } from "./json";
 import { onRowKeyDown } from "./search";
+import type { TopicRecords } from "./api/schema";
 import { FieldTable, Payload, Text } from "./text";
 import { type LogRecord, type TopicDetails, topicApi } from "./topic-api";
 
 const PAGE_SIZE = 50;
 const SHOWN_BYTES = 16 << 10;
 
-interface RecordPage {
-  items: LogRecord[];
-  next: number;
+interface RecordPage extends TopicRecords {
   partition: number;
   key: string;
 }

@@ -1,12 +1,9 @@
 /** Sends requests to the admin API. Its OpenAPI description documents each field. */
 
-export interface Page<T> {
-  items: T[];
-  total: number;
-  found: number;
-  page: number;
-  pages: number;
-}
+import type * as schema from "./schema";
+
+/** A page of a list. The numbers are present, because a `ListQuery` always selects a page. */
+export type Page<T> = Required<schema.Page> & { items: T[] };
 
 /** The page, filter and sort order of a list request. */
 export interface ListQuery {
@@ -20,7 +17,7 @@ export interface ListQuery {
 export type Fields = Record<string, unknown>;
 
 /** The result of a write. `changed` is false if the requested state already existed. */
-export type WriteResult = { changed?: boolean };
+export type WriteResult = Partial<schema.ChangedTopology>;
 
 /** A response with a status other than 2xx. */
 export class ApiError extends Error {

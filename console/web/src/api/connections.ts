@@ -1,68 +1,12 @@
 /** Messaging connections, channels and consumers. */
-import { type Fields, type Page, type ListQuery, call, name, listQuery } from "./call";
+import { type Page, type ListQuery, call, name, listQuery } from "./call";
 import { vhostPath } from "./messaging";
+import type * as schema from "./schema";
 
-export interface Connection {
-  id: string;
-  /** Empty for the node that served the request. */
-  node: string;
-  name: string;
-  client: string;
-  user: string;
-  vhost: string;
-  protocol: string;
-  tls: boolean;
-  state: string;
-  connectedAtMs: number;
-  channels: number;
-  bytesIn: number;
-  bytesOut: number;
-  bytesInRate: number;
-  bytesOutRate: number;
-}
-
-export interface Channel {
-  number: number;
-  state: string;
-  confirm: boolean;
-  transactional: boolean;
-  prefetch: number;
-  globalPrefetch: number;
-  unacked: number;
-  unconfirmed: number;
-  published: number;
-  delivered: number;
-  acked: number;
-  consumerItems: Consumer[];
-}
-
-export interface ConnectionDetails extends Connection {
-  clientProperties: Fields;
-  authMechanism: string;
-  channelMax: number;
-  frameMax: number;
-  heartbeatSeconds: number;
-  channelItems: Channel[];
-}
-
-export interface Consumer {
-  tag: string;
-  queue: string;
-  vhost: string;
-  connection: string;
-  connectionName: string;
-  client: string;
-  user: string;
-  channel: number;
-  channelUnacked: number;
-  autoAck: boolean;
-  exclusive: boolean;
-  prefetch: number;
-  active: boolean;
-  /** For a stream consumer: the next offset to deliver, and the number of undelivered messages. */
-  nextOffset?: number;
-  lag?: number;
-}
+export type Connection = schema.Connection;
+export type Channel = schema.ChannelDetails;
+export type ConnectionDetails = schema.ConnectionDetails;
+export type Consumer = schema.Consumer;
 
 const CLOSE_REASON = "closed by an operator through the console";
 

@@ -1,134 +1,22 @@
-/** Virtual hosts and their resources. */
+/**
+ * Virtual hosts and their resources. Clients choose names, keys, tags, headers and payloads, so render them only with
+ * `Text`.
+ */
 import { type WriteResult, type Fields, type Page, type ListQuery, call, items, name, listQuery } from "./call";
+import type * as schema from "./schema";
 
-/** Clients choose names, keys, tags, headers and payloads, so render them only with `Text`. */
-export interface Vhost {
-  name: string;
-  description: string;
-  defaultQueueType: string;
-  queues: number;
-  exchanges: number;
-}
-
-export interface Policy {
-  vhost: string;
-  name: string;
-  pattern: string;
-  applyTo: string;
-  priority: number;
-  definition: Fields;
-  /** An operator policy caps the values that other policies and arguments set. */
-  operator: boolean;
-}
-
-export interface Permission {
-  user: string;
-  vhost: string;
-  configure: string;
-  write: string;
-  read: string;
-}
-
-export interface Limit {
-  vhost?: string;
-  user?: string;
-  limit: string;
-  most: number;
-}
-
-/** The result of importing a definitions file. */
-export interface ImportResult {
-  items: number;
-  leftOut: string[];
-  refused: string[];
-}
-
-export interface Queue {
-  vhost: string;
-  name: string;
-  type: string;
-  durable: boolean;
-  autoDelete: boolean;
-  exclusive: boolean;
-  /** `running`, or `down`, in which case the stats are the last known values. */
-  state: string;
-  /**
-   * In a cluster: the leader (null while there is none), the nodes with a replica, and those of
-   * them that are reachable.
-   */
-  leader?: string | null;
-  members?: string[];
-  online?: string[];
-  ready: number;
-  unacked: number;
-  bytes: number;
-  consumers: number;
-  published: number;
-  delivered: number;
-  acked: number;
-  redelivered: number;
-  /** Messages dropped as duplicates, by their publisher's sequence number. */
-  duplicates: number;
-  /** For a stream: the offset of the next message. */
-  endOffset?: number;
-  publishRate: number;
-  deliverRate: number;
-  ackRate: number;
-  policy: string;
-  operatorPolicy: string;
-  arguments: Fields;
-  settings?: Fields;
-}
-
-export interface Exchange {
-  vhost: string;
-  name: string;
-  type: string;
-  durable: boolean;
-  autoDelete: boolean;
-  internal: boolean;
-  alternate: string;
-  policy: string;
-  arguments: Fields;
-}
-
-export interface Binding {
-  source: string;
-  destination: string;
-  toExchange: boolean;
-  routingKey: string;
-  arguments: Fields;
-}
-
-export interface QueuedMessage {
-  /** The position in the queue, starting at 1. */
-  position: number;
-  exchange: string;
-  routingKey: string;
-  redelivered: boolean;
-  returns: number;
-  bytes: number;
-  headers?: Fields;
-  payload: string;
-  encoding: "text" | "base64";
-  truncated: boolean;
-  [property: string]: unknown;
-}
-
-export interface NewMessage {
-  exchange: string;
-  routingKey: string;
-  payload: string;
-  contentType?: string;
-  headers?: Fields;
-  persistent: boolean;
-}
-
-export interface MoveResult {
-  moved: number;
-  ready: number;
-  stopped: string;
-}
+export type Vhost = schema.VhostSummary;
+export type Policy = schema.PolicySummary;
+export type Permission = schema.PermissionSummary;
+export type Limit = schema.VhostLimit;
+export type ImportResult = schema.ImportedDefinitions;
+export type Queue = schema.Queue;
+export type Exchange = schema.ExchangeSummary;
+export type Binding = schema.BindingSummary;
+/** A peeked message, which always has a position. */
+export type QueuedMessage = schema.QueuedMessage & { position: number };
+export type NewMessage = schema.Message;
+export type MoveResult = schema.Moved;
 
 /** Builds a messaging API path that is scoped to a virtual host. */
 export function vhostPath(vhost: string, path: string, ...names: string[]): string {
@@ -159,7 +47,7 @@ export const messagingApi = {
   createQueue: (vhost: string, queue: string, body: Fields) => call<WriteResult>("PUT", vhostPath(vhost, "queues", queue), body),
   deleteQueue: (vhost: string, queue: string) => call<unknown>("DELETE", vhostPath(vhost, "queues", queue)),
   purgeQueue: (vhost: string, queue: string) =>
-    call<{ messages: number }>("POST", `messaging/queues/${name(queue)}/purge?vhost=${name(vhost)}`),
+    call<schema.Count>("POST", `messaging/queues/${name(queue)}/purge?vhost=${name(vhost)}`),
   /** @param find the text to search for, or empty to match every message */
   peek: (vhost: string, queue: string, count: number, bodyBytes: number, find = "") =>
     call<{ items: QueuedMessage[]; looked: number }>(
@@ -168,7 +56,7 @@ export const messagingApi = {
     ),
   move: (vhost: string, queue: string, target: string, limit: number) =>
     call<MoveResult>("POST", `messaging/queues/${name(queue)}/move?vhost=${name(vhost)}`, { target, limit }),
-  publish: (vhost: string, message: NewMessage) => call<{ queues: number }>("POST", vhostPath(vhost, "publish"), message),
+  publish: (vhost: string, message: NewMessage) => call<schema.Published>("POST", vhostPath(vhost, "publish"), message),
   exchanges: (vhost: string, query: ListQuery) => call<Page<Exchange>>("GET", vhostPath(vhost, "exchanges") + "&" + listQuery(query)),
   exchange: (vhost: string, exchange: string) => call<Exchange>("GET", vhostPath(vhost, "exchanges", exchange)),
   createExchange: (vhost: string, exchange: string, body: Fields) => call<WriteResult>("PUT", vhostPath(vhost, "exchanges", exchange), body),

@@ -1,85 +1,15 @@
 /** Services and their instances. */
 import { type WriteResult, call, name } from "./call";
+import type * as schema from "./schema";
 
-export interface Service {
-  service: string;
-  revision: number;
-  instances: number;
-  up: number;
-}
-
-export interface Instance {
-  service: string;
-  instanceId: string;
-  status: string;
-  declared: string;
-  override: string;
-  host: string;
-  ip: string;
-  port: number;
-  securePort: number;
-  zone: string;
-  /** The effective weight: an operator's override, or else the registered weight. */
-  weight: number;
-  ownWeight: number;
-  metadata: Record<string, string>;
-  leaseIntervalMs: number;
-  leaseDurationMs: number;
-  registeredMs: number;
-  changedMs: number;
-  revision: number;
-  /** Only the node that leads the service's raft group knows the lease. */
-  lastBeatAgeMs?: number;
-  leaseLeftMs?: number;
-  held?: string;
-  beats?: number;
-}
-
-export interface Scope {
-  namespace: string;
-  name: string;
-  tripped: boolean;
-  expected: number;
-  missing: number;
-  sinceMs: number;
-  explanation: string;
-}
-
-export interface Protection {
-  enabled: boolean;
-  global: Scope;
-  services: Scope[];
-}
-
-export interface Namespace {
-  namespace: string;
-  services: number;
-  instances: number;
-}
-
-/** A client that subscribes to a service over the streaming protocol. */
-export interface Subscriber {
-  who: string;
-  service: string;
-  zones: string[];
-  labels: Record<string, string>;
-  revision: number;
-  presentRevision: number;
-  behindMs: number;
-}
-
-export interface Subscribers {
-  subscriptions: number;
-  behind: number;
-  items: Subscriber[];
-}
-
-export interface Change {
-  kind: "ADDED" | "MODIFIED" | "DELETED";
-  sequence: number;
-  atMs: number;
-  instance: Instance;
-}
+export type Service = schema.Service;
+export type Instance = schema.Instance;
+export type Scope = schema.ProtectionScope;
+export type Protection = schema.Protection;
+export type Namespace = schema.Namespace;
+export type Subscriber = schema.Subscriber;
+export type Subscribers = schema.Subscribers;
+export type Change = schema.RegistryChange;
 
 function instancePath({ service, instanceId }: Instance, namespace: string, suffix = "", value?: string): string {
   const path = `registry/instances/${name(service)}/${name(instanceId)}${suffix}?namespace=${name(namespace)}`;

@@ -1,0 +1,2146 @@
+// Generated from openapi.yaml by `npm run types`. Do not edit.
+
+/**
+ * A predicate or filter in Spring Cloud Gateway syntax: a shortcut such as Path=/orders/**, or a `name` with `args`.
+ */
+export type Clause =
+  | string
+  | {
+      name: string;
+      args?: {
+        [k: string]: unknown;
+      };
+    };
+export type Role = "ADMIN" | "OPERATOR" | "VIEWER" | "SERVICE" | "CLIENT";
+export type Password = string;
+export type Status = "UP" | "DOWN" | "STARTING" | "OUT_OF_SERVICE" | "UNKNOWN";
+/**
+ * `http` covers the admin API, the console and metrics. The routes for users and messaging are an exception: they require credentials as soon as a user exists.
+ */
+export type Port = "eureka" | "grpc" | "http" | "zookeeper";
+/**
+ * The namespaces that the user is bound to. If empty, the user can access all namespaces.
+ *
+ * @maxItems 32
+ */
+export type Namespaces = string[];
+/**
+ * The status of the node, and the stats of each feature that it serves.
+ */
+export type Overview = NodeSummary & {
+  /**
+   * The same as `openTo` in `/api/v1/access`.
+   */
+  access: {
+    [k: string]: string;
+  };
+  registry?: RegistryStats;
+  messaging?: MessagingStats;
+  log?: TopicStats;
+  coordination?: CoordinationStats;
+  gateway?: GatewayStats;
+  transactions?: TransactionStats;
+};
+/**
+ * The subscribers with the longest lag, and the totals.
+ */
+export type Subscribers = Page & {
+  /**
+   * Total number of subscriptions, including those beyond `limit`.
+   */
+  subscriptions: number;
+  /**
+   * Number of lagging subscriptions, including those beyond `limit`.
+   */
+  behind: number;
+  items: Subscriber[];
+};
+/**
+ * A global transaction, with its branch calls.
+ */
+export type Transaction = TransactionRow & {
+  /**
+   * The reason for the rollback.
+   */
+  reason: string;
+  user: string;
+  /**
+   * The client's custom data.
+   */
+  note: string;
+  timeoutMs: number;
+  /**
+   * Time of the next retry or timeout.
+   */
+  dueMs?: number;
+  calls: BranchCall[];
+  /**
+   * The audit trail of operator actions.
+   */
+  acts: OperatorAction[];
+};
+/**
+ * An exchange, with the number of its bindings.
+ */
+export type ExchangeDetails = ExchangeSummary & {
+  bindingsFrom: number;
+  bindingsTo: number;
+  /**
+   * Present only for a delayed-message exchange.
+   */
+  messagesDelayed?: number;
+};
+/**
+ * A message of a queue.
+ */
+export type QueuedMessage = MessageProperties & {
+  exchange: string;
+  routingKey: string;
+  /**
+   * Whether the message may have been delivered before.
+   */
+  redelivered: boolean;
+  /**
+   * Quorum queues only: how many times the message was requeued.
+   */
+  returns: number;
+  /**
+   * Size of the whole body.
+   */
+  bytes: number;
+  payload: string;
+  encoding: "text" | "base64";
+  /**
+   * Whether `payload` contains only the beginning of the body.
+   */
+  truncated: boolean;
+  /**
+   * Peek only: the position in the queue, starting at 1.
+   */
+  position?: number;
+};
+/**
+ * A client connection, with its channels.
+ */
+export type ConnectionDetails = Connection & {
+  /**
+   * The properties that the client reported.
+   */
+  clientProperties: {
+    [k: string]: unknown;
+  };
+  authMechanism: string;
+  channelMax: number;
+  frameMax: number;
+  heartbeatSeconds: number;
+  /**
+   * The channels, each with its `consumerItems`.
+   */
+  channelItems: ChannelDetails[];
+};
+/**
+ * A channel, with its consumers.
+ */
+export type ChannelDetails = Channel & {
+  consumerItems: Consumer[];
+};
+/**
+ * The gateway routes in matching order.
+ */
+export type RouteList = Page & {
+  revision: number;
+  totals: RouteTotals;
+  items: RouteSummary[];
+};
+/**
+ * A gateway route, with its timeouts.
+ */
+export type RouteDetails = RouteSummary & {
+  metadata: {
+    [k: string]: string;
+  };
+  connectTimeoutMs: number;
+  responseTimeoutMs: number;
+  /**
+   * The worst-case duration of a request.
+   */
+  longestMs: number;
+  /**
+   * The components of `longestMs`.
+   */
+  longest: string[];
+};
+/**
+ * A znode, without its data.
+ */
+export type ZnodeSummary = ZnodeStat & {
+  bytes: number;
+  children: number;
+};
+/**
+ * A znode, with its data and one page of its children.
+ */
+export type Znode = ZnodeSummary & {
+  /**
+   * Number of this node's clients that watch the znode.
+   */
+  watchers: number;
+  access: AclEntry[];
+  /**
+   * The data, if it is UTF-8.
+   */
+  text?: string;
+  /**
+   * The data, if it is binary.
+   */
+  base64?: string;
+  items: ZnodeSummary[];
+};
+/**
+ * A znode with its data, ACL and full stat.
+ */
+export type ExportedZnode = ZnodeStat & {
+  pzxid: number;
+  aclVersion: number;
+  childrenCreated: number;
+  access: AclEntry[];
+  base64?: string;
+};
+/**
+ * A session, with its ephemeral znodes and its watches on this node.
+ */
+export type ClientSessionDetails = ClientSession & {
+  znodeCount: number;
+  znodes: string[];
+  watchCount: number;
+  watches: string[];
+};
+
+export interface AdminApi {}
+export interface Route {
+  uri: string;
+  order?: number;
+  predicates?: Clause[];
+  filters?: Clause[];
+  metadata?: {
+    [k: string]: string;
+  };
+}
+export interface Vhost {
+  description?: string;
+  /**
+   * The type of queues that are declared without one. If absent, the setting is unchanged.
+   */
+  defaultQueueType?: "classic" | "quorum" | "stream";
+}
+export interface Exchange {
+  type?: string;
+  durable?: boolean;
+  autoDelete?: boolean;
+  internal?: boolean;
+  arguments?: {
+    [k: string]: unknown;
+  };
+}
+/**
+ * The position of a page in its list. The list is in `items`.
+ */
+export interface Page {
+  /**
+   * Total number of items. Present only if `page` was given, and always for coordination sessions.
+   */
+  total?: number;
+  /**
+   * Number of items that match `name`. Present only if `page` was given.
+   */
+  found?: number;
+  /**
+   * The page returned. It is the last page if the requested number is too high.
+   */
+  page?: number;
+  pages?: number;
+}
+export interface Move {
+  /**
+   * Another queue in the same virtual host.
+   */
+  target: string;
+  /**
+   * Maximum number of messages. One request moves no more than were ready at its start, and at most about 64 MiB. Repeat it to move more.
+   */
+  limit?: number;
+}
+export interface NewQueue {
+  durable?: boolean;
+  autoDelete?: boolean;
+  arguments?: {
+    [k: string]: unknown;
+  };
+}
+export interface Limit {
+  most: number;
+}
+export interface Binding {
+  source: string;
+  destination: string;
+  toExchange?: boolean;
+  routingKey?: string;
+  arguments?: {
+    [k: string]: unknown;
+  };
+}
+export interface Policy {
+  pattern: string;
+  applyTo?: string;
+  priority?: number;
+  definition?: {
+    [k: string]: unknown;
+  };
+  operator?: boolean;
+}
+export interface Permission {
+  /**
+   * A regular expression. An empty string permits nothing.
+   */
+  configure?: string;
+  write?: string;
+  read?: string;
+}
+export interface Message {
+  /**
+   * An empty string selects the default exchange.
+   */
+  exchange?: string;
+  routingKey?: string;
+  payload?: string;
+  encoding?: "text" | "base64";
+  contentType?: string;
+  correlationId?: string;
+  replyTo?: string;
+  messageId?: string;
+  type?: string;
+  headers?: {
+    [k: string]: unknown;
+  };
+  priority?: number;
+  ttlMs?: number;
+  persistent?: boolean;
+}
+export interface Registration {
+  host: string;
+  /**
+   * Default: the host.
+   */
+  ip?: string;
+  /**
+   * The plaintext port; 0 or absent for none. Either `port` or `securePort` is required.
+   */
+  port?: number;
+  /**
+   * The TLS port.
+   */
+  securePort?: number;
+  /**
+   * Comma-separated virtual addresses. Default: the service name.
+   */
+  vip?: string;
+  /**
+   * The equivalent of `vip` for TLS.
+   */
+  secureVip?: string;
+  zone?: string;
+  weight?: number;
+  status?: Status;
+  leaseDurationMs?: number;
+  /**
+   * Expected heartbeat interval; at most the lease duration. Default: the maximum allowed.
+   */
+  leaseIntervalMs?: number;
+  metadata?: Texts;
+  labels?: Texts;
+  attributes?: Texts;
+}
+/**
+ * At most 1,000 entries and 64 KiB.
+ */
+export interface Texts {
+  [k: string]: string;
+}
+/**
+ * The body of an error response.
+ */
+export interface Error {
+  /**
+   * A machine-readable error code.
+   */
+  code: string;
+  /**
+   * A human-readable error message.
+   */
+  message: string;
+  /**
+   * The values that would have been accepted; can be empty.
+   */
+  allowed: string;
+  /**
+   * Every problem, if a change of gateway routes is rejected.
+   */
+  problems?: string[];
+}
+/**
+ * The body of a response that has only a status to report.
+ */
+export interface Empty {}
+/**
+ * The status of one node.
+ */
+export interface NodeSummary {
+  node: string;
+  version: string;
+  /**
+   * The seven-character id of the commit that was built. A trailing + means that there were uncommitted changes.
+   */
+  commit: string;
+  uptimeMs: number;
+  /**
+   * The URL of each listener, by name.
+   */
+  addresses: {
+    [k: string]: string;
+  };
+  health: Health;
+  memory: Memory;
+  journal: Journal;
+  /**
+   * The raft groups that have a replica on this node.
+   */
+  groups: RaftGroup[];
+}
+/**
+ * Whether the node is healthy and, if not, the problems with advice.
+ */
+export interface Health {
+  state: "HEALTHY" | "DEGRADED" | "NOT_SERVING";
+  problems: Problem[];
+  /**
+   * Observations that deserve attention although the node is healthy.
+   */
+  notes: string[];
+}
+/**
+ * A health problem of a node.
+ */
+export interface Problem {
+  /**
+   * A stable, machine-readable identifier.
+   */
+  code: string;
+  /**
+   * What is wrong, and why.
+   */
+  problem: string;
+  /**
+   * What to do.
+   */
+  advice: string;
+}
+/**
+ * The memory use of a node.
+ */
+export interface Memory {
+  /**
+   * The memory in use, excluding garbage.
+   */
+  neededBytes: number;
+  heapUsedBytes: number;
+  heapMaxBytes: number;
+}
+/**
+ * The stats of a node's journal.
+ */
+export interface Journal {
+  end: number;
+  synced: number;
+  segments: number;
+  spareSegments: number;
+  segmentBytes: number;
+  records: number;
+  syncs: number;
+  syncNanos: number;
+  bytesCutAtStart: number;
+  full: boolean;
+  failed: boolean;
+}
+/**
+ * The state of a node's replica of a raft group.
+ */
+export interface RaftGroup {
+  id: number;
+  name: string;
+  role: string;
+  term: number;
+  /**
+   * The leader's node number; -1 if there is no leader.
+   */
+  leader: number;
+  voters: number[];
+  appliedOffset: number;
+  highWatermark: number;
+  endOffset: number;
+  snapshotOffset: number;
+  logStartOffset: number;
+  /**
+   * Bytes of pending proposals.
+   */
+  bytesUnderWay: number;
+  rebuilds: number;
+  appendedBytes: number;
+}
+/**
+ * The recorded metrics and events of a node.
+ */
+export interface History {
+  /**
+   * The node's current time.
+   */
+  nowMs: number;
+  stepMs: number;
+  /**
+   * The start time of each step, in ascending order. Steps during which the node was not running are omitted.
+   */
+  atMs: number[];
+  /**
+   * For each metric, an array of the same length as `atMs`, with null for unknown values. In one-minute steps, rates are averages and gauges are the worst value.
+   */
+  series: {
+    [k: string]: (number | null)[];
+  };
+  /**
+   * Oldest first, at most 2,000.
+   */
+  events: HistoryEvent[];
+}
+/**
+ * An event in a node's history.
+ */
+export interface HistoryEvent {
+  atMs: number;
+  /**
+   * NODE, ALARM, RAFT_GROUP, REGISTRY or PROTECTION. More values may be added.
+   */
+  kind: string;
+  text: string;
+}
+/**
+ * The nodes and raft groups of the cluster, and the failures that it can tolerate.
+ */
+export interface Cluster {
+  /**
+   * The cluster id.
+   */
+  cluster: string;
+  /**
+   * `DEGRADED`: everything works, but the cluster tolerates fewer failures than with all nodes up. `HALTED`: some writes are not possible.
+   */
+  state: "HEALTHY" | "DEGRADED" | "HALTED";
+  /**
+   * The failures that the cluster can currently tolerate.
+   */
+  verdict: string;
+  /**
+   * The clocks that differ by more than one second; empty if there are none.
+   */
+  clocks: string;
+  /**
+   * Whether the cluster can tolerate the loss of a whole zone; empty if fewer than two zones are named.
+   */
+  zones: string;
+  /**
+   * Progress of a replica move that an operator started, with advice if it stalls; empty if no move is in progress.
+   */
+  moving: string;
+  /**
+   * The source node of the replica move; 0 if there is none.
+   */
+  movingFrom: number;
+  /**
+   * The format level that the nodes write. See `mainstay cluster finalize`.
+   */
+  format: number;
+  nodes: ClusterNode[];
+  groups: ClusterGroup[];
+}
+/**
+ * A node of the cluster. The fields from `address` on are absent if it has no membership record.
+ */
+export interface ClusterNode {
+  node: number;
+  name: string;
+  state: "up" | "away";
+  /**
+   * Conditions that keep the node from leading any raft group that a healthier node can lead.
+   */
+  impairments: ("disk-low" | "memory-low" | "slow")[];
+  /**
+   * Number of raft groups that the node leads.
+   */
+  leads: number;
+  /**
+   * Whether the node has replicas of the data groups.
+   */
+  copies: boolean;
+  /**
+   * Number of data groups in which the node is a voter.
+   */
+  queueVotes: number;
+  /**
+   * Number of entries that the node has not applied yet, summed over all raft groups. Absent while the node is down.
+   */
+  behind?: number;
+  /**
+   * How far the node's clock is ahead of the responding node's clock, in milliseconds.
+   */
+  clockMs?: number;
+  /**
+   * Whether the other nodes can continue without this node.
+   */
+  mayStop: boolean;
+  /**
+   * `mayStop` as a message, with the reason.
+   */
+  stopSentence: string;
+  /**
+   * The address for connections from other nodes.
+   */
+  address?: string;
+  /**
+   * The addresses for client connections.
+   */
+  clients?: {
+    [k: string]: string;
+  };
+  /**
+   * Whether the node leads no raft group until it restarts.
+   */
+  drained?: boolean;
+  /**
+   * Whether the node is being replaced.
+   */
+  leaving?: boolean;
+  zone?: string;
+  release?: string;
+}
+/**
+ * A raft group, as reported by all its replicas.
+ */
+export interface ClusterGroup {
+  name: string;
+  /**
+   * The leader's node number; -1 if there is no leader.
+   */
+  leader: number;
+  voters: number[];
+  endOffset: number;
+  /**
+   * Number of entries that each replica has not applied yet, keyed by node number.
+   */
+  behind: {
+    [k: string]: number;
+  };
+}
+/**
+ * Whether a node can be stopped now without an outage.
+ */
+export interface MayStop {
+  mayStop: boolean;
+  /**
+   * The result as a message, with the reason.
+   */
+  sentence: string;
+}
+/**
+ * The values with which a new node joins.
+ */
+export interface Invitation {
+  address: string;
+  token: string;
+  /**
+   * Further steps that the operator must take.
+   */
+  note: string;
+}
+/**
+ * A node after it was drained or undrained.
+ */
+export interface Drained {
+  node: number;
+  name: string;
+  drained: boolean;
+}
+/**
+ * A change of the cluster's format level.
+ */
+export interface Upgrade {
+  from: number;
+  to: number;
+  /**
+   * The change as a message.
+   */
+  sentence: string;
+}
+/**
+ * The plan for permanently removing a node.
+ */
+export interface Removal {
+  node: number;
+  name: string;
+  /**
+   * Why the operation is not possible; empty if it is possible.
+   */
+  objection: string;
+  /**
+   * Whether the node holds the only replica of some data.
+   */
+  losesData: boolean;
+  steps: string[];
+}
+/**
+ * A node that was removed.
+ */
+export interface RemovedNode {
+  node: number;
+  name: string;
+}
+/**
+ * The plan for replacing a node.
+ */
+export interface Replacement {
+  node: number;
+  name: string;
+  /**
+   * Why the operation is not possible; empty if it is possible.
+   */
+  objection: string;
+  /**
+   * Whether a new node must join first.
+   */
+  needsMachine: boolean;
+  /**
+   * Whether the node holds the only replica of some queues.
+   */
+  losesData: boolean;
+  /**
+   * Number of raft groups in which the node is still a voter.
+   */
+  votes: number;
+  steps: string[];
+}
+/**
+ * The node that a request applied to.
+ */
+export interface NodeNumber {
+  node: number;
+}
+/**
+ * Leadership transfers that even out the load of the nodes.
+ */
+export interface Rebalance {
+  moves: LeaderMove[];
+  nodes: NodeLoad[];
+}
+/**
+ * A transfer of the leadership of a raft group.
+ */
+export interface LeaderMove {
+  group: string;
+  from: string;
+  to: string;
+  /**
+   * The group's share of the total load.
+   */
+  percent: number;
+}
+/**
+ * A node's share of the load, before and after a rebalance.
+ */
+export interface NodeLoad {
+  node: number;
+  name: string;
+  percentBefore: number;
+  percentAfter: number;
+}
+/**
+ * The placement of the data replicas, and the proposed moves.
+ */
+export interface CopiesPlan {
+  /**
+   * Why the operation is not possible; empty if it is possible.
+   */
+  objection: string;
+  moves: ReplicaMove[];
+  nodes: NodeCapacity[];
+}
+/**
+ * A move of data replicas between two nodes.
+ */
+export interface ReplicaMove {
+  from: number;
+  fromName: string;
+  to: number;
+  toName: string;
+  why: string;
+  steps: string[];
+}
+/**
+ * The disk space and load of a node.
+ */
+export interface NodeCapacity {
+  node: number;
+  name: string;
+  copies: boolean;
+  /**
+   * Free disk space; -1 if unknown.
+   */
+  freeBytes: number;
+  journalBytes: number;
+  busyPercent: number;
+}
+/**
+ * The totals of the registry, over all namespaces.
+ */
+export interface RegistryStats {
+  services: number;
+  instances: number;
+  statuses: {
+    [k: string]: number;
+  };
+  beats: number;
+  changes: number;
+  protection: ProtectionStats;
+}
+/**
+ * The state of eviction protection.
+ */
+export interface ProtectionStats {
+  state: string;
+  services: number;
+  /**
+   * Number of instances whose heartbeats are missing.
+   */
+  silent: number;
+  expected: number;
+}
+/**
+ * The totals of messaging, over all virtual hosts.
+ */
+export interface MessagingStats {
+  connections: number;
+  queues: number;
+  consumers: number;
+  ready: number;
+  unacked: number;
+  bytes: number;
+  published: number;
+  delivered: number;
+  acked: number;
+  redelivered: number;
+  duplicates: number;
+}
+/**
+ * The totals of the topics that have replicas on this node.
+ */
+export interface TopicStats {
+  topics: number;
+  partitions: number;
+  records: number;
+  bytes: number;
+}
+/**
+ * The totals of all znode trees.
+ */
+export interface CoordinationStats {
+  znodes: number;
+  dataBytes: number;
+  sessions: number;
+  watches: number;
+}
+/**
+ * The totals of this node's gateway.
+ */
+export interface GatewayStats {
+  routes: number;
+  requests: number;
+  running: number;
+}
+/**
+ * The totals of global transactions.
+ */
+export interface TransactionStats {
+  open: number;
+  heldUp: number;
+  parked: number;
+  oldestMs: number;
+  succeeded: number;
+  failed: number;
+}
+/**
+ * The identity of the caller.
+ */
+export interface Session {
+  /**
+   * Empty if the caller sent no credentials and none were required.
+   */
+  user: string;
+  role: Role;
+  namespaces: Namespaces;
+  /**
+   * Whether any users exist.
+   */
+  users: boolean;
+  /**
+   * Whether the request was authenticated by a session cookie.
+   */
+  session: boolean;
+}
+/**
+ * The result of signing out.
+ */
+export interface SignedOut {
+  session: false;
+}
+/**
+ * The access rule of each port, and the clients that connected without credentials.
+ */
+export interface Access {
+  /**
+   * Whether any users exist.
+   */
+  users: boolean;
+  /**
+   * For each port and for `messaging`: `users`, or a description of the clients that are accepted without credentials.
+   */
+  openTo: {
+    [k: string]: string;
+  };
+  /**
+   * Ports that were opened explicitly. Creating users does not close them.
+   */
+  keptOpen: Port[];
+  /**
+   * The clients that connected to an open port.
+   *
+   * @maxItems 1000
+   */
+  clients: AnonymousClient[];
+}
+/**
+ * The clients with one name on a port that requires no credentials.
+ */
+export interface AnonymousClient {
+  port: string;
+  /**
+   * A service name, prefixed with its namespace and a slash unless the namespace is `default`. For `messaging`, a user name.
+   */
+  name: string;
+  /**
+   * Number of instances or connections.
+   */
+  count: number;
+}
+/**
+ * The ports that were closed or opened.
+ */
+export interface ChangedPorts {
+  closed?: Port[];
+  open?: Port[];
+  revision: number;
+}
+/**
+ * A user, without secrets.
+ */
+export interface User {
+  name: string;
+  role: Role;
+  namespaces: Namespaces;
+  /**
+   * The token labels.
+   */
+  tokens: string[];
+  createdMs: number;
+  /**
+   * Time of the last change to the role, password or namespaces.
+   */
+  changedMs: number;
+}
+/**
+ * A user that was just created.
+ */
+export interface CreatedUser {
+  name: string;
+  role: Role;
+  namespaces: Namespaces;
+  /**
+   * Whether this is the first user.
+   */
+  first: boolean;
+  /**
+   * The ports that require credentials from now on because this user was created.
+   */
+  closed: Port[];
+  /**
+   * Present only if the node generated the password.
+   */
+  password?: string;
+  /**
+   * Raft offset of the change.
+   */
+  revision: number;
+}
+/**
+ * A user that was changed.
+ */
+export interface ChangedUser {
+  name: string;
+  /**
+   * Present only if the node generated the password.
+   */
+  password?: string;
+  /**
+   * Raft offset of the change.
+   */
+  revision: number;
+}
+/**
+ * A token that was just created. It cannot be read again.
+ */
+export interface CreatedToken {
+  user: string;
+  label: string;
+  token: string;
+  revision: number;
+}
+/**
+ * A durable change.
+ */
+export interface Changed {
+  /**
+   * Raft offset of the change.
+   */
+  revision: number;
+}
+/**
+ * A namespace of the registry.
+ */
+export interface Namespace {
+  namespace: string;
+  services: number;
+  instances: number;
+}
+/**
+ * A registered service.
+ */
+export interface Service {
+  namespace: string;
+  service: string;
+  revision: number;
+  instances: number;
+  up: number;
+}
+/**
+ * A registered instance of a service.
+ */
+export interface Instance {
+  namespace: string;
+  service: string;
+  instanceId: string;
+  status: Status;
+  declared: Status;
+  /**
+   * The status override; empty if there is none.
+   */
+  override: string;
+  host: string;
+  ip: string;
+  /**
+   * 0 if the port is disabled.
+   */
+  port: number;
+  /**
+   * 0 if the port is disabled.
+   */
+  securePort: number;
+  zone: string;
+  /**
+   * The effective weight: the override if there is one, otherwise the registered weight.
+   */
+  weight: number;
+  /**
+   * The weight that the instance registered with.
+   */
+  ownWeight: number;
+  metadata: Texts;
+  leaseIntervalMs: number;
+  leaseDurationMs: number;
+  registeredMs: number;
+  changedMs: number;
+  revision: number;
+  /**
+   * Present only where the lease is known, as are `leaseLeftMs`, `held` and `beats`.
+   */
+  lastBeatAgeMs?: number;
+  leaseLeftMs?: number;
+  /**
+   * Why the instance's eviction is suspended; empty if it is not.
+   */
+  held?: string;
+  beats?: number;
+}
+/**
+ * The data of a `change` event.
+ */
+export interface RegistryChange {
+  kind: "ADDED" | "MODIFIED" | "DELETED";
+  sequence: number;
+  atMs: number;
+  instance: Instance;
+}
+/**
+ * The state of eviction protection (self-preservation).
+ */
+export interface Protection {
+  enabled: boolean;
+  global: ProtectionScope;
+  services: ProtectionScope[];
+}
+/**
+ * Eviction protection for one service, or for the whole registry.
+ */
+export interface ProtectionScope {
+  namespace: string;
+  name: string;
+  /**
+   * Whether evictions are suspended.
+   */
+  tripped: boolean;
+  expected: number;
+  /**
+   * Number of instances whose heartbeats are missing.
+   */
+  missing: number;
+  sinceMs: number;
+  explanation: string;
+}
+/**
+ * A client that subscribes to a service over the streaming protocol.
+ */
+export interface Subscriber {
+  who: string;
+  namespace: string;
+  service: string;
+  zones: string[];
+  labels: {
+    [k: string]: string;
+  };
+  revision: number;
+  presentRevision: number;
+  behindMs: number;
+}
+/**
+ * A scheduled call to a service.
+ */
+export interface Job {
+  name: string;
+  schedule: string;
+  zone: string;
+  target: string;
+  payload: string;
+  /**
+   * Time of the next run in ISO 8601; null if there is none.
+   */
+  next: string | null;
+  /**
+   * Time of the last run; null before the first.
+   */
+  last: string | null;
+  lastTransaction: string;
+}
+/**
+ * A difference between the transaction log and the state that a service reported.
+ */
+export interface Discrepancy {
+  service: string;
+  gid: string;
+  branch: string;
+  /**
+   * A description of the difference.
+   */
+  what: string;
+}
+/**
+ * A global transaction, as listed.
+ */
+export interface TransactionRow {
+  gid: string;
+  mode: "saga" | "tcc" | "xa" | "at" | "message" | "workflow";
+  status: "prepared" | "submitted" | "aborting" | "succeeded" | "failed";
+  branches: number;
+  createdMs: number;
+  changedMs: number;
+  /**
+   * Whether the transaction is stalled because a branch call had no result.
+   */
+  heldUp: boolean;
+  /**
+   * Whether retries have stopped, so that an operator must act.
+   */
+  parked: boolean;
+  /**
+   * Whether an operator ended it without calls to its remaining branches.
+   */
+  stopped: boolean;
+  /**
+   * Whether an operator skipped one of its calls.
+   */
+  skipped: boolean;
+  /**
+   * The error of a branch call, or the reason for the rollback; empty if there is neither.
+   */
+  problem: string;
+}
+/**
+ * One page of transactions.
+ */
+export interface Transactions {
+  items: TransactionRow[];
+  /**
+   * The value of `after` for the next page. Present if there may be more.
+   */
+  next?: string;
+}
+/**
+ * A call to a branch of a transaction.
+ */
+export interface BranchCall {
+  branch: string;
+  op: "action" | "compensate" | "confirm" | "cancel" | "commit" | "rollback" | "check";
+  /**
+   * Empty if there is nothing to call.
+   */
+  target: string;
+  state: "waiting" | "called" | "paused" | "succeeded" | "failed" | "skipped" | "parked";
+  tries: number;
+  firstMs?: number;
+  nextMs?: number;
+  endedMs?: number;
+  problem: string;
+}
+/**
+ * An action of an operator on a transaction.
+ */
+export interface OperatorAction {
+  atMs: number;
+  user: string;
+  what: string;
+  reason: string;
+}
+/**
+ * The resource that a request changed.
+ */
+export interface Named {
+  name: string;
+}
+/**
+ * A topic, with the size of its replicas on this node.
+ */
+export interface Topic {
+  name: string;
+  partitions: number;
+  records: number;
+  bytes: number;
+}
+/**
+ * The partitions and settings of a topic.
+ */
+export interface TopicDetails {
+  name: string;
+  id: string;
+  partitions: Partition[];
+  /**
+   * The settings that were set explicitly.
+   */
+  changed: {
+    [k: string]: string;
+  };
+  /**
+   * All effective settings.
+   */
+  settings: {
+    [k: string]: string;
+  };
+}
+/**
+ * A partition of a topic. Its offsets and size are null if it is not available on this node.
+ */
+export interface Partition {
+  partition: number;
+  raftGroup: number;
+  start: number | null;
+  end: number | null;
+  bytes: number | null;
+}
+/**
+ * Records of a partition.
+ */
+export interface TopicRecords {
+  items: TopicRecord[];
+  /**
+   * The first offset that was not scanned.
+   */
+  next: number;
+}
+/**
+ * A record of a topic.
+ */
+export interface TopicRecord {
+  offset: number;
+  timeMs: number;
+  /**
+   * Text, or hex with the prefix 0x if it is not UTF-8.
+   */
+  key: string | null;
+  /**
+   * Size of the whole value.
+   */
+  bytes: number;
+  /**
+   * Null for a tombstone.
+   */
+  payload: string | null;
+  encoding: "text" | "base64";
+  truncated: boolean;
+  headers: {
+    [k: string]: string | null;
+  };
+}
+/**
+ * A consumer group, as listed.
+ */
+export interface ConsumerGroup {
+  name: string;
+  state: string;
+  protocol: string;
+}
+/**
+ * The members and committed offsets of a consumer group.
+ */
+export interface ConsumerGroupDetails {
+  name: string;
+  members: ConsumerGroupMember[];
+  positions: CommittedOffset[];
+}
+/**
+ * A member of a consumer group.
+ */
+export interface ConsumerGroupMember {
+  id: string;
+  client: string;
+  host: string;
+}
+/**
+ * The committed offset of a consumer group in one partition.
+ */
+export interface CommittedOffset {
+  topic: string;
+  partition: number;
+  /**
+   * The next offset that the group reads.
+   */
+  offset: number;
+  end: number;
+  /**
+   * Number of unread records.
+   */
+  lag: number;
+}
+/**
+ * A reset of the offsets of a consumer group.
+ */
+export interface OffsetReset {
+  dryRun: boolean;
+  partitions: OffsetChange[];
+}
+/**
+ * The old and the new offset in one partition.
+ */
+export interface OffsetChange {
+  partition: number;
+  from: number;
+  to: number;
+}
+/**
+ * The result of a change.
+ */
+export interface ChangedTopology {
+  /**
+   * False if the requested state already existed.
+   */
+  changed: boolean;
+}
+/**
+ * A virtual host.
+ */
+export interface VhostSummary {
+  name: string;
+  description: string;
+  defaultQueueType: "classic" | "quorum" | "stream";
+  queues: number;
+  exchanges: number;
+}
+/**
+ * An exchange.
+ */
+export interface ExchangeSummary {
+  vhost: string;
+  name: string;
+  type: string;
+  durable: boolean;
+  autoDelete: boolean;
+  internal: boolean;
+  alternate: string;
+  policy: string;
+  arguments: {
+    [k: string]: unknown;
+  };
+}
+/**
+ * A binding of a queue or an exchange to an exchange.
+ */
+export interface BindingSummary {
+  vhost: string;
+  source: string;
+  destination: string;
+  toExchange: boolean;
+  routingKey: string;
+  arguments: {
+    [k: string]: unknown;
+  };
+}
+/**
+ * A policy.
+ */
+export interface PolicySummary {
+  vhost: string;
+  name: string;
+  pattern: string;
+  applyTo: string;
+  priority: number;
+  definition: {
+    [k: string]: unknown;
+  };
+  /**
+   * An operator policy caps the values that other policies and arguments set.
+   */
+  operator: boolean;
+}
+/**
+ * The permissions of a user in a virtual host.
+ */
+export interface PermissionSummary {
+  user: string;
+  vhost: string;
+  configure: string;
+  write: string;
+  read: string;
+}
+/**
+ * A limit of a virtual host.
+ */
+export interface VhostLimit {
+  vhost: string;
+  limit: string;
+  /**
+   * The maximum. A negative value was set through RabbitMQ's API, and means unlimited.
+   */
+  most: number;
+}
+/**
+ * A limit of a user.
+ */
+export interface UserLimit {
+  user: string;
+  limit: string;
+  /**
+   * The maximum. A negative value was set through RabbitMQ's API, and means unlimited.
+   */
+  most: number;
+}
+/**
+ * A queue, with its stats.
+ */
+export interface Queue {
+  vhost: string;
+  name: string;
+  type: "classic" | "quorum" | "stream";
+  durable: boolean;
+  autoDelete: boolean;
+  exclusive: boolean;
+  /**
+   * `down`: the queue's raft group is out of service. The queue accepts no requests, and its statistics are the last known ones.
+   */
+  state: "running" | "down";
+  /**
+   * The node that leads the queue; null while there is none. Present only in a cluster, as are `members` and `online`.
+   */
+  leader?: string | null;
+  /**
+   * The nodes that have a replica.
+   */
+  members?: string[];
+  /**
+   * The members that are reachable.
+   */
+  online?: string[];
+  /**
+   * Number of messages that are ready for delivery.
+   */
+  ready: number;
+  /**
+   * Number of messages that are delivered but not yet settled.
+   */
+  unacked: number;
+  /**
+   * Total size of the message bodies.
+   */
+  bytes: number;
+  consumers: number;
+  /**
+   * Streams only: the offset of the next message.
+   */
+  endOffset?: number;
+  /**
+   * Counted since this process became the queue's leader, as are `delivered`, `acked` and `redelivered`.
+   */
+  published: number;
+  delivered: number;
+  acked: number;
+  redelivered: number;
+  /**
+   * Number of messages with a publisher sequence number that the queue had already stored and therefore discarded.
+   */
+  duplicates: number;
+  /**
+   * Messages per second between two requests that are at least one second apart; 0 in the first response. The same applies to `deliverRate` and `ackRate`.
+   */
+  publishRate: number;
+  deliverRate: number;
+  ackRate: number;
+  policy: string;
+  operatorPolicy: string;
+  /**
+   * The arguments as declared.
+   */
+  arguments: {
+    [k: string]: unknown;
+  };
+  settings?: QueueSettings;
+}
+/**
+ * The effective settings of a queue. Those that are not set are omitted.
+ */
+export interface QueueSettings {
+  messageTtlMs?: number;
+  expiresMs?: number;
+  maxLength?: number;
+  maxBytes?: number;
+  overflow?: string;
+  deadLetterExchange?: string;
+  deadLetterRoutingKey?: string;
+  maxPriority?: number;
+  singleActiveConsumer?: boolean;
+  deliveryLimit?: number;
+  maxAgeMs?: number;
+  consumerTimeoutMs?: number;
+}
+/**
+ * The messages that a request removed.
+ */
+export interface Count {
+  /**
+   * Number of messages removed.
+   */
+  messages: number;
+}
+/**
+ * The result of publishing a message.
+ */
+export interface Published {
+  /**
+   * Number of queues that the message was routed to.
+   */
+  queues: number;
+}
+/**
+ * The number of messages of a batch with each outcome.
+ */
+export interface PublishedBatch {
+  published: number;
+  /**
+   * Messages that were routed to no queue.
+   */
+  unrouted: number;
+  /**
+   * Messages that a full queue rejected.
+   */
+  refused: number;
+  /**
+   * Messages that may have been stored. Sending them again can create duplicates.
+   */
+  unknown: number;
+}
+/**
+ * The result of moving messages.
+ */
+export interface Moved {
+  moved: number;
+  /**
+   * Number of ready messages in the source queue at the start.
+   */
+  ready: number;
+  /**
+   * Why the move stopped early; empty if it did not.
+   */
+  stopped: string;
+}
+/**
+ * Messages of a queue.
+ */
+export interface Messages {
+  items: QueuedMessage[];
+  /**
+   * Peek only: the number of messages that were scanned to find these.
+   */
+  looked?: number;
+}
+/**
+ * The AMQP properties that are set on a message.
+ */
+export interface MessageProperties {
+  contentType?: string;
+  contentEncoding?: string;
+  headers?: {
+    [k: string]: unknown;
+  };
+  deliveryMode?: number;
+  priority?: number;
+  correlationId?: string;
+  replyTo?: string;
+  expiration?: string;
+  messageId?: string;
+  timestamp?: number;
+  type?: string;
+  userId?: string;
+  appId?: string;
+  clusterId?: string;
+}
+/**
+ * A client connection.
+ */
+export interface Connection {
+  id: string;
+  /**
+   * The node that the client is connected to; empty for the responding node.
+   */
+  node: string;
+  /**
+   * The name in RabbitMQ's format, such as 127.0.0.1:40000 -> 127.0.0.1:5672
+   */
+  name: string;
+  /**
+   * The name that the client reports.
+   */
+  client: string;
+  user: string;
+  vhost: string;
+  protocol: string;
+  tls: boolean;
+  state: "running" | "blocked" | "closing";
+  connectedAtMs: number;
+  channels: number;
+  bytesIn: number;
+  bytesOut: number;
+  /**
+   * Calculated in the same way as the rates of a queue.
+   */
+  bytesInRate: number;
+  bytesOutRate: number;
+}
+/**
+ * A channel of a connection.
+ */
+export interface Channel {
+  connection: string;
+  number: number;
+  name: string;
+  user: string;
+  vhost: string;
+  state: string;
+  confirm: boolean;
+  transactional: boolean;
+  prefetch: number;
+  globalPrefetch: number;
+  unacked: number;
+  unconfirmed: number;
+  published: number;
+  delivered: number;
+  acked: number;
+  consumers: number;
+}
+/**
+ * A consumer of a queue.
+ */
+export interface Consumer {
+  tag: string;
+  queue: string;
+  vhost: string;
+  connection: string;
+  connectionName: string;
+  client: string;
+  user: string;
+  channel: number;
+  channelUnacked: number;
+  autoAck: boolean;
+  exclusive: boolean;
+  prefetch: number;
+  active: boolean;
+  /**
+   * Streams only: the next offset to deliver.
+   */
+  nextOffset?: number;
+  /**
+   * Streams only: the number of undelivered messages.
+   */
+  lag?: number;
+  arguments: {
+    [k: string]: unknown;
+  };
+}
+/**
+ * The result of importing a definitions file.
+ */
+export interface ImportedDefinitions {
+  /**
+   * Number of items in the file.
+   */
+  items: number;
+  /**
+   * Items that were skipped because Mainstay has no equivalent.
+   */
+  leftOut: string[];
+  /**
+   * Items that were rejected. All others were imported.
+   */
+  refused: string[];
+  /**
+   * The ports that require credentials from now on. Present only if the file created the first users.
+   */
+  closed?: string[];
+}
+/**
+ * A gateway route, with this node's stats since its start.
+ */
+export interface RouteSummary {
+  id: string;
+  uri: string;
+  order: number;
+  predicates: string[];
+  filters: string[];
+  requests: number;
+  /**
+   * Number of requests in flight.
+   */
+  running: number;
+  clientErrors: number;
+  serverErrors: number;
+  retries: number;
+  medianMs: number;
+  p99Ms: number;
+  /**
+   * A latency histogram with buckets up to 0.25 ms, 0.5 ms, 1 ms and so on.
+   */
+  times: number[];
+}
+/**
+ * The stats of all gateway routes together.
+ */
+export interface RouteTotals {
+  requests: number;
+  running: number;
+  clientErrors: number;
+  serverErrors: number;
+  times: number[];
+}
+/**
+ * A version of the gateway routes.
+ */
+export interface RouteVersion {
+  revision: number;
+  atMs: number;
+  /**
+   * The user who made the change.
+   */
+  by: string;
+  /**
+   * A description of the change.
+   */
+  what: string;
+  routes: number;
+}
+/**
+ * A change of the gateway routes.
+ */
+export interface ChangedRoutes {
+  revision: number;
+  routes: number;
+  added: string[];
+  changed: string[];
+  removed: string[];
+  /**
+   * Settings that have no effect in Mainstay.
+   */
+  notes: string[];
+}
+/**
+ * The result of validating a route file with `dryRun`.
+ */
+export interface CheckedRoutes {
+  routes: number;
+  problems: string[];
+  /**
+   * Settings that have no effect in Mainstay.
+   */
+  notes: string[];
+  profiles: string[];
+}
+/**
+ * The way in which the gateway would handle a request.
+ */
+export interface RouteExplanation {
+  /**
+   * Empty if no route matches.
+   */
+  route: string;
+  /**
+   * The status if the gateway responds itself; 0 if it forwards the request.
+   */
+  answer: number;
+  target: string;
+  longestMs: number;
+  /**
+   * The components of `longestMs`.
+   */
+  longest: string[];
+  predicates: string[];
+  variables: {
+    [k: string]: string;
+  };
+  filters: FilterStep[];
+  /**
+   * The routes that nearly match.
+   */
+  passedOver: NearMatch[];
+}
+/**
+ * The effect of one filter.
+ */
+export interface FilterStep {
+  filter: string;
+  /**
+   * The changes to the request.
+   */
+  changes: string[];
+  /**
+   * The changes to the response.
+   */
+  onAnswer: string[];
+}
+/**
+ * A route that nearly matches a request.
+ */
+export interface NearMatch {
+  route: string;
+  /**
+   * The first predicate that does not match.
+   */
+  missing: string;
+  predicates: PredicateResult[];
+}
+/**
+ * Whether one predicate matches a request.
+ */
+export interface PredicateResult {
+  predicate: string;
+  holds: boolean;
+}
+/**
+ * The timeouts, retries, bulkhead, circuit breaker and fallback for calls to a service. The fields of a filter that the route lacks are omitted.
+ */
+export interface CallPolicy {
+  route: string;
+  totalMs: number;
+  connectMs: number;
+  /**
+   * The response timeout.
+   */
+  answerMs: number;
+  retryPercent: number;
+  retries?: number;
+  /**
+   * The statuses and status series that are retried, separated by commas.
+   */
+  statuses?: string;
+  methods?: string;
+  /**
+   * The first backoff.
+   */
+  pauseMs?: number;
+  /**
+   * The longest backoff.
+   */
+  mostPauseMs?: number;
+  factor?: number;
+  /**
+   * Maximum number of concurrent calls.
+   */
+  mostRunning?: number;
+  mostWaiting?: number;
+  waitMs?: number;
+  /**
+   * The statuses that count as failures, separated by commas.
+   */
+  failures?: string;
+  window?: number;
+  /**
+   * Minimum number of calls before the circuit breaker can open.
+   */
+  least?: number;
+  failurePercent?: number;
+  openMs?: number;
+  fallbackStatus?: number;
+  fallbackType?: string;
+  /**
+   * In base64.
+   */
+  fallbackBody?: string;
+}
+/**
+ * The path and stat of a znode.
+ */
+export interface ZnodeStat {
+  path: string;
+  version: number;
+  createdMs: number;
+  changedMs: number;
+  czxid: number;
+  mzxid: number;
+  /**
+   * The session that owns an ephemeral znode.
+   */
+  session?: string;
+  container?: boolean;
+  ttlMs?: number;
+}
+/**
+ * An entry of a znode's ACL.
+ */
+export interface AclEntry {
+  permissions: number;
+  scheme: string;
+  id: string;
+}
+/**
+ * The result of changing znodes.
+ */
+export interface ChangedZnodes {
+  path: string;
+  changes: number;
+}
+/**
+ * One page of a subtree.
+ */
+export interface ExportedZnodes {
+  items: ExportedZnode[];
+  maxRequestBytes: number;
+}
+/**
+ * The result of importing znodes.
+ */
+export interface ImportedZnodes {
+  imported: number;
+  zxid: number;
+}
+/**
+ * The session of a ZooKeeper client or lock holder.
+ */
+export interface ClientSession {
+  id: string;
+  timeoutMs: number;
+  /**
+   * Number of connections since the session began.
+   */
+  connections: number;
+  /**
+   * The client's address; empty if it is not connected to this node.
+   */
+  client: string;
+}
+/**
+ * A session that was just opened.
+ */
+export interface OpenedSession {
+  /**
+   * The secret that identifies the session in later requests.
+   */
+  session: string;
+  timeoutMs: number;
+}
+/**
+ * The holders and waiters of a lock.
+ */
+export interface Lock {
+  name: string;
+  /**
+   * Total number of permits.
+   */
+  of: number;
+  held: LockHolder[];
+  waiting: LockHolder[];
+  /**
+   * The token of the last change, for `changedAfter`.
+   */
+  changed: number;
+}
+/**
+ * A client that holds a lock or waits for it.
+ */
+export interface LockHolder {
+  holder: string;
+  session: string;
+  permits: number;
+  token: number;
+  data: string;
+}
+/**
+ * A lock that was granted.
+ */
+export interface Granted {
+  /**
+   * The fencing token.
+   */
+  token: number;
+}
+/**
+ * The result of releasing a lock.
+ */
+export interface Released {
+  released: boolean;
+}
+/**
+ * A group that clients join with their sessions.
+ */
+export interface MembershipGroup {
+  name: string;
+  /**
+   * The token of the last change, for `changedAfter`.
+   */
+  changed: number;
+  members: GroupMember[];
+}
+/**
+ * A member of a group.
+ */
+export interface GroupMember {
+  member: string;
+  session: string;
+  token: number;
+  data: string;
+}
+/**
+ * A counter.
+ */
+export interface Counter {
+  name: string;
+  value: number;
+}
+/**
+ * Generated ids.
+ */
+export interface Ids {
+  ids: string[];
+}
+/**
+ * A reserved time range, from which the caller generates ids.
+ */
+export interface IdSpan {
+  worker: number;
+  fromMs: number;
+  untilMs: number;
+}
+/**
+ * A Bloom filter.
+ */
+export interface BloomFilter {
+  name: string;
+  /**
+   * Number of additions.
+   */
+  added: number;
+}
+/**
+ * The result of testing a key against a Bloom filter.
+ */
+export interface FilterMatch {
+  mayHave: boolean;
+}
+/**
+ * The result of removing a Bloom filter or a cached key.
+ */
+export interface Removed {
+  removed: boolean;
+}
+/**
+ * A shared cache.
+ */
+export interface Cache {
+  name: string;
+  keys: number;
+}
+/**
+ * A cached value.
+ */
+export interface CachedValue {
+  /**
+   * Null if the absence of a value is cached.
+   */
+  value: string | null;
+}
+/**
+ * A cache miss. The caller must load the value, and store it with this token.
+ */
+export interface LoadToken {
+  load: string;
+}
+/**
+ * The result of storing a value in a cache.
+ */
+export interface Stored {
+  /**
+   * False if the key was invalidated during the load.
+   */
+  kept: boolean;
+}
+/**
+ * The supported ZooKeeper AdminServer commands.
+ */
+export interface ServerCommands {
+  commands: string[];
+}
