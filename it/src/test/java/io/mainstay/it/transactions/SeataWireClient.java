@@ -13,9 +13,9 @@ import java.nio.ByteBuffer;
 
 /// One connection that speaks Seata's protocol message by message. It decides which
 /// instance is connected and what it responds, which a stock client cannot be made to do.
-final class SeataWireClient implements AutoCloseable {
+public final class SeataWireClient implements AutoCloseable {
 
-    static final int TCC = 1;
+    public static final int TCC = 1;
     static final int XA = 3;
 
     static final int BRANCH_COMMIT = 3;
@@ -42,17 +42,17 @@ final class SeataWireClient implements AutoCloseable {
 
     private final Socket socket;
 
-    SeataWireClient(int port) throws IOException {
+    public SeataWireClient(int port) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(60_000);
     }
 
-    boolean registerTm(String application, String token) throws IOException {
+    public boolean registerTm(String application, String token) throws IOException {
         return call(REGISTER_TM, out -> identify(out, application, "ak=" + token)).readBoolean();
     }
 
     /// Sends no credentials, like the stock client.
-    boolean registerRm(String application) throws IOException {
+    public boolean registerRm(String application) throws IOException {
         return registerRm(application, RESOURCE);
     }
 
@@ -74,7 +74,7 @@ final class SeataWireClient implements AutoCloseable {
         out.writeUTF(extra);
     }
 
-    String begin() throws IOException {
+    public String begin() throws IOException {
         Fields fields =
                 out -> {
                     out.writeInt(600_000);
@@ -83,7 +83,7 @@ final class SeataWireClient implements AutoCloseable {
         return succeeded(call(BEGIN, fields)).readUTF();
     }
 
-    long addBranch(String xid, int branchType) throws IOException {
+    public long addBranch(String xid, int branchType) throws IOException {
         return addBranch(xid, branchType, RESOURCE);
     }
 

@@ -2,6 +2,7 @@ package io.mainstay.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.head.rabbitmq.LegacyManagementUsers;
 import io.mainstay.server.command.DoctorFinding.Level;
 import io.mainstay.server.config.ConfigLoader;
 import io.mainstay.server.config.NodeConfig;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -65,6 +67,15 @@ class DoctorTest {
         assertFinding(DiskChecks.checkWritable(missing, missing), "data-dir", Level.BAD);
         assertThat(DiskChecks.checkAll(missing, 0, 1 << 20)).hasSize(3);
         assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void importedManagementViewersAreNamed(@TempDir Path directory) throws Exception {
+        assertThat(UserChecks.checkAll(directory)).isEmpty();
+        Files.writeString(directory.resolve(LegacyManagementUsers.FILE), "ann\nbob\n");
+        DoctorFinding finding = UserChecks.checkAll(directory).getFirst();
+        assertFinding(finding, "management-users", Level.WARN);
+        assertThat(finding.cause()).contains("ann, bob");
     }
 
     @Test

@@ -78,7 +78,7 @@ final class MachineCatalog {
                             AccessMachine::new,
                             AccessCommand.class,
                             AccessCommandCodec::encode,
-                            _ -> AccessCommandCodec.VERSION),
+                            AccessCommandCodec::level),
                     GoldenMachine.of(
                             () -> new RegistryMachine(_ -> {}),
                             RegistryCommand.class,

@@ -2,7 +2,8 @@ package io.mainstay.access.api;
 
 import org.jspecify.annotations.Nullable;
 
-/// The permissions of a user. The numbers are stored on disk and must never be reused.
+/// The role of a user; [Authorizer] has its permissions. The numbers are stored on disk and must
+/// never be reused.
 public enum Role {
     /// May do everything, including user management.
     ADMIN(1),
@@ -13,7 +14,7 @@ public enum Role {
     /// An application: may use the node's services, but not the admin API.
     SERVICE(4),
     /// May use only messaging, as far as virtual host permissions and tags allow. Corresponds to a
-    /// RabbitMQ user without a management tag.
+    /// RabbitMQ user without the tag `administrator` or `monitoring`.
     CLIENT(5);
 
     private final int number;

@@ -24,4 +24,8 @@ public record UserInfo(
         tags = List.copyOf(tags);
         tokens = List.copyOf(tokens);
     }
+
+    public Principal principal() {
+        return new Principal(name, role, namespaces, tags, createdMs);
+    }
 }

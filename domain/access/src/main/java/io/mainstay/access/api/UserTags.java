@@ -17,8 +17,8 @@ public final class UserTags {
 
     private UserTags() {}
 
-    /// Returns the role that these tags grant on the non-messaging ports. Only the four management
-    /// tags count.
+    /// Returns the role that corresponds to these tags, unless they are [#isConfinedToVhosts]. Only
+    /// the four management tags count. Stored commands depend on this mapping.
     public static Role role(List<String> tags) {
         if (tags.contains(ADMINISTRATOR)) {
             return Role.ADMIN;
@@ -26,6 +26,12 @@ public final class UserTags {
         return tags.contains(MONITORING) || tags.contains(POLICYMAKER) || tags.contains(MANAGEMENT)
                 ? Role.VIEWER
                 : Role.CLIENT;
+    }
+
+    /// Returns whether the tags give access to the management API, but only to the user's own
+    /// virtual hosts. Such a user is created as a CLIENT. Releases before 0.3.0 made it a VIEWER.
+    public static boolean isConfinedToVhosts(List<String> tags) {
+        return role(tags) == Role.VIEWER && !tags.contains(MONITORING);
     }
 
     /// Returns the tags that a role implies.

@@ -3,7 +3,7 @@ package io.mainstay.access.api;
 /// The result of verifying credentials.
 public sealed interface VerificationResult {
 
-    record Granted(AuthenticatedUser principal) implements VerificationResult {}
+    record Granted(Principal principal) implements VerificationResult {}
 
     /// The password is wrong or the user is unknown. The client never learns which.
     record Denied() implements VerificationResult {}

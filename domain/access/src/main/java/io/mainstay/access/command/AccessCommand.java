@@ -67,6 +67,15 @@ public sealed interface AccessCommand {
         }
     }
 
+    /// Like [PutMessagingUser], but the role is CLIENT whatever the tags are, unless the current
+    /// role already maps to the same tags. Since 0.3.0.
+    record PutVhostUser(String name, List<String> tags, String passwordHash)
+            implements AccessCommand {
+        public PutVhostUser {
+            tags = List.copyOf(tags);
+        }
+    }
+
     /// Makes the ports require credentials.
     record ClosePorts(Set<AuthPort> ports) implements AccessCommand {
         public ClosePorts {

@@ -9,10 +9,12 @@ import io.mainstay.access.command.AccessCommand.PutRestrictedUser;
 import io.mainstay.access.command.AccessCommand.PutTaggedUser;
 import io.mainstay.access.command.AccessCommand.PutToken;
 import io.mainstay.access.command.AccessCommand.PutUser;
+import io.mainstay.access.command.AccessCommand.PutVhostUser;
 import io.mainstay.access.command.AccessCommand.RemoveToken;
 import io.mainstay.access.command.AccessCommand.RemoveUser;
 import io.mainstay.access.command.AccessCommand.UpgradeHash;
 import io.mainstay.common.Check;
+import io.mainstay.kernel.group.FormatLevel;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -33,6 +35,7 @@ import java.nio.ByteBuffer;
 /// 10 PutMessagingUser   name, tags, password hash
 /// 11 ClosePorts         ports (1 byte)
 /// 12 OpenPorts          ports
+/// 13 PutVhostUser       name, tags, password hash; at [FormatLevel#V0_3]
 /// ```
 /// The encoding of a kind never changes, so every existing log stays readable. A different encoding
 /// needs a new kind.
@@ -41,6 +44,11 @@ public final class AccessCommandCodec {
     public static final int VERSION = 1;
 
     private AccessCommandCodec() {}
+
+    /// Returns the format level of a command's encoding.
+    public static int level(AccessCommand command) {
+        return command instanceof PutVhostUser ? FormatLevel.V0_3 : VERSION;
+    }
 
     public static ByteBuffer encode(AccessCommand command) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(160);
@@ -101,6 +109,12 @@ public final class AccessCommandCodec {
                 AccessFieldCodec.strings(out, put.tags());
                 AccessFieldCodec.string(out, put.passwordHash());
             }
+            case PutVhostUser put -> {
+                out.write(13);
+                AccessFieldCodec.string(out, put.name());
+                AccessFieldCodec.strings(out, put.tags());
+                AccessFieldCodec.string(out, put.passwordHash());
+            }
             case ClosePorts close -> {
                 out.write(11);
                 AccessFieldCodec.ports(out, close.ports());
@@ -115,7 +129,10 @@ public final class AccessCommandCodec {
 
     /// Decodes a command. Fails a check if the bytes are not a command of that version.
     public static AccessCommand decode(int version, ByteBuffer in) {
-        Check.that(version == VERSION, "Unsupported access command version %d", version);
+        Check.that(
+                version == VERSION || version == FormatLevel.V0_3,
+                "Unsupported access command version %d",
+                version);
         int kind = in.get();
         return switch (kind) {
             case 1 -> {
@@ -156,6 +173,11 @@ public final class AccessCommandCodec {
                             AccessFieldCodec.string(in));
             case 11 -> new ClosePorts(AccessFieldCodec.ports(in));
             case 12 -> new OpenPorts(AccessFieldCodec.ports(in));
+            case 13 ->
+                    new PutVhostUser(
+                            AccessFieldCodec.string(in),
+                            AccessFieldCodec.strings(in),
+                            AccessFieldCodec.string(in));
             default -> throw new Check.InvariantViolation("Unknown access command kind " + kind);
         };
     }

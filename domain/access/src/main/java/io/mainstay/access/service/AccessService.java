@@ -6,13 +6,14 @@ import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.AccessOutcome.Reason;
 import io.mainstay.access.api.AccessOutcome.Rejected;
 import io.mainstay.access.api.AuthPort;
-import io.mainstay.access.api.AuthenticatedUser;
 import io.mainstay.access.api.HashAlgorithm;
 import io.mainstay.access.api.PortAuthPolicy;
+import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.api.ScramSecret;
 import io.mainstay.access.api.UserInfo;
 import io.mainstay.access.api.UserSecret;
+import io.mainstay.access.api.UserTags;
 import io.mainstay.access.api.VerificationResult;
 import io.mainstay.access.command.AccessCommand;
 import io.mainstay.access.command.AccessCommandCodec;
@@ -54,6 +55,7 @@ public final class AccessService implements AccessControl {
     private static final long MAX_PENDING_BYTES = 16L << 20;
 
     private final AccessMachine machine;
+    private final RaftGroup meta;
     private final CommandBatcher<AccessOutcome> commands;
     private final PasswordHashExecutor hashExecutor;
     private final VerifiedPasswordCache passwordCache = new VerifiedPasswordCache();
@@ -65,6 +67,7 @@ public final class AccessService implements AccessControl {
     private AccessService(
             AccessMachine machine, RaftGroup meta, PasswordHashExecutor hashExecutor) {
         this.machine = machine;
+        this.meta = meta;
         this.commands =
                 new CommandBatcher<>(
                         meta, MachineId.ACCESS, MAX_PENDING_BYTES, new FailureMapper());
@@ -186,7 +189,7 @@ public final class AccessService implements AccessControl {
 
     @Override
     public VerificationResult checkToken(String token) {
-        AuthenticatedUser principal = machine.view().tokens().get(TokenHasher.digest(token));
+        Principal principal = machine.view().tokens().get(TokenHasher.digest(token));
         return principal == null
                 ? new VerificationResult.Denied()
                 : new VerificationResult.Granted(principal);
@@ -399,7 +402,13 @@ public final class AccessService implements AccessControl {
 
     private void putTagged(
             String name, List<String> tags, String hash, Consumer<AccessOutcome> done) {
-        propose(new AccessCommand.PutMessagingUser(name, tags, hash), done);
+        // Large commands came with the same format level as PutVhostUser.
+        boolean isConfined = UserTags.isConfinedToVhosts(tags) && meta.acceptsLargeCommands();
+        propose(
+                isConfined
+                        ? new AccessCommand.PutVhostUser(name, tags, hash)
+                        : new AccessCommand.PutMessagingUser(name, tags, hash),
+                done);
     }
 
     private void submitHashing(Consumer<AccessOutcome> done, Runnable hashAndPropose) {
@@ -476,6 +485,7 @@ public final class AccessService implements AccessControl {
                     case AccessCommand.PutToken put -> false;
                     case AccessCommand.PutTaggedUser put -> false;
                     case AccessCommand.PutMessagingUser put -> false;
+                    case AccessCommand.PutVhostUser put -> false;
                     case AccessCommand.ClosePorts close -> false;
                     case AccessCommand.OpenPorts open -> false;
                     case AccessCommand.UpgradeHash upgrade -> false;
@@ -483,7 +493,10 @@ public final class AccessService implements AccessControl {
                     case AccessCommand.RemoveToken remove -> true;
                 };
         commands.submit(
-                AccessCommandCodec.VERSION, AccessCommandCodec.encode(command), freesSpace, done);
+                AccessCommandCodec.level(command),
+                AccessCommandCodec.encode(command),
+                freesSpace,
+                done);
     }
 
     private static final class FailureMapper implements FailureReplyFactory<AccessOutcome> {

@@ -19,6 +19,7 @@ import io.mainstay.access.command.AccessCommand.PutRestrictedUser;
 import io.mainstay.access.command.AccessCommand.PutTaggedUser;
 import io.mainstay.access.command.AccessCommand.PutToken;
 import io.mainstay.access.command.AccessCommand.PutUser;
+import io.mainstay.access.command.AccessCommand.PutVhostUser;
 import io.mainstay.access.command.AccessCommand.RemoveToken;
 import io.mainstay.access.command.AccessCommand.RemoveUser;
 import io.mainstay.access.command.AccessCommand.UpgradeHash;
@@ -97,6 +98,13 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                         yield result;
                     }
                     case PutMessagingUser put -> putTagged(offset, timeMs, put);
+                    case PutVhostUser put ->
+                            putTagged(
+                                    offset,
+                                    timeMs,
+                                    new PutMessagingUser(
+                                            put.name(), put.tags(), put.passwordHash()),
+                                    Role.CLIENT);
                     case ClosePorts close ->
                             users.isEmpty()
                                     ? new Rejected(
@@ -203,11 +211,14 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         return recordChange(offset);
     }
 
-    /// Derives the role from the tags. A user whose role already maps to these tags keeps its role
-    /// and namespaces.
     private AccessOutcome putTagged(long offset, long timeMs, PutMessagingUser put) {
+        return putTagged(offset, timeMs, put, UserTags.role(put.tags()));
+    }
+
+    /// A user whose role already maps to these tags keeps its role and namespaces.
+    private AccessOutcome putTagged(long offset, long timeMs, PutMessagingUser put, Role newRole) {
         UserRecord old = users.get(put.name());
-        Role role = UserTags.role(put.tags());
+        Role role = newRole;
         List<String> namespaces = List.of();
         if (old != null
                 && Set.copyOf(UserTags.of(old.role(), old.tags())).equals(Set.copyOf(put.tags()))) {

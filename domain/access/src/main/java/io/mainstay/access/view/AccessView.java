@@ -1,7 +1,7 @@
 package io.mainstay.access.view;
 
-import io.mainstay.access.api.AuthenticatedUser;
 import io.mainstay.access.api.PortAuthPolicy;
+import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.UserInfo;
 
 import java.util.Collections;
@@ -21,15 +21,15 @@ public record AccessView(
         long revision,
         SortedMap<String, UserRecord> users,
         PortAuthPolicy ports,
-        Map<String, AuthenticatedUser> tokens) {
+        Map<String, Principal> tokens) {
 
     public static final AccessView EMPTY = of(0, new TreeMap<>(), PortAuthPolicy.OPEN);
 
     public static AccessView of(
             long revision, SortedMap<String, UserRecord> users, PortAuthPolicy ports) {
-        Map<String, AuthenticatedUser> tokens = new HashMap<>();
+        Map<String, Principal> tokens = new HashMap<>();
         for (UserRecord user : users.values()) {
-            AuthenticatedUser principal = user.principal();
+            Principal principal = user.principal();
             user.tokens().values().forEach(digest -> tokens.put(digest, principal));
         }
         return new AccessView(

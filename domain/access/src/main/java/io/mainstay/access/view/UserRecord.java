@@ -1,6 +1,6 @@
 package io.mainstay.access.view;
 
-import io.mainstay.access.api.AuthenticatedUser;
+import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Role;
 
 import java.util.Collections;
@@ -10,7 +10,7 @@ import java.util.TreeMap;
 
 /// A user as stored, including its hashed secrets.
 ///
-/// @param tags see [io.mainstay.access.api.UserTags]; if not empty, the role is derived from them
+/// @param tags see [io.mainstay.access.api.UserTags]; if not empty, they determined the role
 /// @param passwordHash Argon2id in its standard string format, a RabbitMQ hash, or the marker for
 ///     no password
 /// @param namespaces the namespaces that the user is restricted to, sorted; empty if unrestricted
@@ -37,8 +37,8 @@ public record UserRecord(
     }
 
     /// Returns the identity that heads see after authentication.
-    public AuthenticatedUser principal() {
-        return new AuthenticatedUser(name, role, namespaces, tags);
+    public Principal principal() {
+        return new Principal(name, role, namespaces, tags, createdMs);
     }
 
     /// Omits the hash.

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.mainstay.access.api.AccessOutcome;
-import io.mainstay.access.api.AuthenticatedUser;
+import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.api.UserSecret;
 import io.mainstay.access.api.VerificationResult;
@@ -131,8 +131,12 @@ class AccessServiceTest {
         assertThat(check("shop", "shop password"))
                 .isEqualTo(
                         new VerificationResult.Granted(
-                                new AuthenticatedUser(
-                                        "shop", Role.SERVICE, List.of("team-a", "team-b"))));
+                                new Principal(
+                                        "shop",
+                                        Role.SERVICE,
+                                        List.of("team-a", "team-b"),
+                                        List.of(),
+                                        access.user("shop").orElseThrow().createdMs())));
         assertThat(restrict("shop", List.of("../x"))).isInstanceOf(AccessOutcome.Rejected.class);
         assertThat(restrict("shop", IntStream.range(0, 33).mapToObj(i -> "n" + i).toList()))
                 .isInstanceOfSatisfying(
@@ -173,7 +177,14 @@ class AccessServiceTest {
             assertThat(check("a user of old", "guest"))
                     .isEqualTo(
                             new VerificationResult.Granted(
-                                    new AuthenticatedUser("a user of old", Role.ADMIN, List.of())));
+                                    new Principal(
+                                            "a user of old",
+                                            Role.ADMIN,
+                                            List.of(),
+                                            List.of(),
+                                            access.user("a user of old")
+                                                    .orElseThrow()
+                                                    .createdMs())));
             await().atMost(Duration.ofSeconds(60))
                     .untilAsserted(
                             () ->
@@ -190,7 +201,12 @@ class AccessServiceTest {
         assertThat(check("copy", "guest"))
                 .isEqualTo(
                         new VerificationResult.Granted(
-                                new AuthenticatedUser("copy", Role.CLIENT, List.of())));
+                                new Principal(
+                                        "copy",
+                                        Role.CLIENT,
+                                        List.of(),
+                                        List.of(),
+                                        access.user("copy").orElseThrow().createdMs())));
     }
 
     @Test

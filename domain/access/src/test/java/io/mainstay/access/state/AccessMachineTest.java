@@ -11,8 +11,8 @@ import io.mainstay.access.api.AccessOutcome.NotFound;
 import io.mainstay.access.api.AccessOutcome.Reason;
 import io.mainstay.access.api.AccessOutcome.Rejected;
 import io.mainstay.access.api.AuthPort;
-import io.mainstay.access.api.AuthenticatedUser;
 import io.mainstay.access.api.PortAuthPolicy;
+import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.command.AccessCommand;
 import io.mainstay.access.command.AccessCommand.ClosePorts;
@@ -24,6 +24,7 @@ import io.mainstay.access.command.AccessCommand.PutRestrictedUser;
 import io.mainstay.access.command.AccessCommand.PutTaggedUser;
 import io.mainstay.access.command.AccessCommand.PutToken;
 import io.mainstay.access.command.AccessCommand.PutUser;
+import io.mainstay.access.command.AccessCommand.PutVhostUser;
 import io.mainstay.access.command.AccessCommand.RemoveToken;
 import io.mainstay.access.command.AccessCommand.RemoveUser;
 import io.mainstay.access.command.AccessCommand.UpgradeHash;
@@ -50,11 +51,39 @@ class AccessMachineTest {
     private AccessOutcome apply(AccessMachine machine, AccessCommand command) {
         offset++;
         AccessCommand read =
-                machine.decode(AccessCommandCodec.VERSION, AccessCommandCodec.encode(command));
+                machine.decode(
+                        AccessCommandCodec.level(command), AccessCommandCodec.encode(command));
         assertThat(read).isEqualTo(command);
         AccessOutcome outcome = machine.apply(offset, offset * 10, read).reply();
         machine.publish(offset);
         return outcome;
+    }
+
+    private static Principal principal(
+            AccessMachine machine, String name, Role role, List<String> namespaces) {
+        long createdMs = machine.view().users().get(name).createdMs();
+        return new Principal(name, role, namespaces, List.of(), createdMs);
+    }
+
+    @Test
+    void onlyNewManagementUsersAreConfinedToTheirVhosts() {
+        AccessMachine machine = new AccessMachine();
+        List<String> tags = List.of("management");
+        apply(machine, new PutUser("root", Role.ADMIN, "h"));
+        apply(machine, new PutMessagingUser("old", tags, "h"));
+        apply(machine, new PutVhostUser("old", tags, "h"));
+        apply(machine, new PutVhostUser("new", tags, "h"));
+        assertThat(restored(machine).view().users().values())
+                .extracting(user -> user + " " + user.tags())
+                .containsExactly(
+                        "new CLIENT [management]", "old VIEWER [management]", "root ADMIN []");
+
+        // The fix that `doctor` suggests.
+        apply(machine, new PutUser("old", Role.CLIENT, ""));
+        apply(machine, new PutVhostUser("old", tags, "h"));
+        assertThat(machine.view().users().get("old"))
+                .extracting(UserRecord::role, UserRecord::tags)
+                .containsExactly(Role.CLIENT, tags);
     }
 
     private static AccessMachine restored(AccessMachine machine) {
@@ -99,7 +128,7 @@ class AccessMachineTest {
                 .extracting(UserRecord::passwordHash)
                 .isEqualTo("hash");
         assertThat(machine.view().tokens())
-                .containsEntry("d1", new AuthenticatedUser("ann", Role.OPERATOR, List.of()));
+                .containsEntry("d1", principal(machine, "ann", Role.OPERATOR, List.of()));
         assertThat(apply(machine, new PutUser("bob", Role.VIEWER, "")))
                 .isInstanceOf(NotFound.class);
         apply(machine, new RemoveUser("ann"));
@@ -216,17 +245,16 @@ class AccessMachineTest {
         apply(machine, new PutUser("shop", Role.OPERATOR, "other"));
         apply(machine, new PutPassword("shop", "third"));
         assertThat(machine.view().tokens())
-                .containsEntry(
-                        "d1", new AuthenticatedUser("shop", Role.OPERATOR, List.of("a", "b")));
+                .containsEntry("d1", principal(machine, "shop", Role.OPERATOR, List.of("a", "b")));
         assertThat(apply(machine, new PutNamespaces("shop", List.of("c"))))
                 .isInstanceOf(Done.class);
         assertThat(machine.view().tokens())
-                .containsEntry("d1", new AuthenticatedUser("shop", Role.OPERATOR, List.of("c")));
+                .containsEntry("d1", principal(machine, "shop", Role.OPERATOR, List.of("c")));
         assertThat(apply(machine, new PutNamespaces("nobody", List.of())))
                 .isInstanceOf(NotFound.class);
         apply(machine, new PutUser("shop", Role.ADMIN, ""));
         assertThat(machine.view().tokens())
-                .containsEntry("d1", new AuthenticatedUser("shop", Role.ADMIN, List.of()));
+                .containsEntry("d1", principal(machine, "shop", Role.ADMIN, List.of()));
     }
 
     @Test
@@ -418,7 +446,7 @@ class AccessMachineTest {
         machine.publish(0);
         assertThat(machine.view().revision()).isEqualTo(7);
         assertThat(machine.view().tokens())
-                .containsEntry("digest", new AuthenticatedUser("root", Role.ADMIN, List.of()));
+                .containsEntry("digest", principal(machine, "root", Role.ADMIN, List.of()));
         assertThat(restored(machine).view()).isEqualTo(machine.view());
     }
 

@@ -210,14 +210,18 @@ public final class WatchManager implements TreeListener {
 
     /// Restores the watches of a reconnecting client. Changes that it missed fire with zxid -1
     /// before this returns.
-    public ZnodeTree restoreWatches(ResumedWatches resumed, ZnodeWatcher watcher) {
+    ///
+    /// @param canRead checks the client's permission, because it can name any path and zxid. A
+    ///     watch on a znode that it may not read is restored, but reports no missed change.
+    public ZnodeTree restoreWatches(
+            ResumedWatches resumed, ZnodeWatcher watcher, Predicate<Znode> canRead) {
         synchronized (lock) {
             ZnodeTree current = tree;
             for (String path : resumed.data) {
                 Znode node = current.find(path);
                 if (node == null) {
                     notifyMissed(WatchEvent.Kind.DELETED, path, watcher);
-                } else if (node.mzxid() > resumed.lastSeenZxid) {
+                } else if (node.mzxid() > resumed.lastSeenZxid && canRead.test(node)) {
                     notifyMissed(WatchEvent.Kind.DATA_CHANGED, path, watcher);
                 } else {
                     table.add(path, watcher, WatchKind.DATA);
@@ -225,7 +229,7 @@ public final class WatchManager implements TreeListener {
             }
             for (String path : resumed.exists) {
                 Znode node = current.find(path);
-                if (node == null) {
+                if (node == null || !canRead.test(node)) {
                     table.add(path, watcher, WatchKind.DATA);
                 } else {
                     notifyMissed(WatchEvent.Kind.CREATED, path, watcher);
@@ -235,7 +239,7 @@ public final class WatchManager implements TreeListener {
                 Znode node = current.find(path);
                 if (node == null) {
                     notifyMissed(WatchEvent.Kind.DELETED, path, watcher);
-                } else if (node.pzxid() > resumed.lastSeenZxid) {
+                } else if (node.pzxid() > resumed.lastSeenZxid && canRead.test(node)) {
                     notifyMissed(WatchEvent.Kind.CHILDREN_CHANGED, path, watcher);
                 } else {
                     table.add(path, watcher, WatchKind.CHILDREN);
@@ -247,8 +251,7 @@ public final class WatchManager implements TreeListener {
         }
     }
 
-    /// Notifies without an ACL check, as ZooKeeper does: the client was allowed to set the watch
-    /// earlier.
+    /// The caller has checked the znode's ACL, if the znode exists.
     private static void notifyMissed(WatchEvent.Kind kind, String path, ZnodeWatcher watcher) {
         watcher.onEvent(new WatchEvent(kind, path, -1, ZnodeAcl.OPEN));
     }

@@ -213,7 +213,8 @@ class WatchManagerTest {
                         List.of("/children", "/same"),
                         List.of("/p"),
                         List.of()),
-                ann);
+                ann,
+                _ -> true);
         assertThat(ann.take())
                 .containsExactly(
                         "DATA_CHANGED /data",

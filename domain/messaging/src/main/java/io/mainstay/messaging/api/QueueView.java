@@ -2,6 +2,8 @@ package io.mainstay.messaging.api;
 
 import io.mainstay.messaging.message.FieldTable;
 
+import org.jspecify.annotations.Nullable;
+
 /// An immutable view of one incarnation of a queue, from its declaration to its deletion.
 ///
 /// @param id never reused, so a queue that is deleted and declared again is a different queue
@@ -27,6 +29,12 @@ public record QueueView(
 
     public boolean isExclusive() {
         return !owner.isEmpty();
+    }
+
+    /// Returns the Kafka topic that a stream exposes (`x-topic`), or `null` if it exposes none.
+    public @Nullable String topic() {
+        Object topic = type == Type.STREAM ? arguments.get("x-topic") : null;
+        return topic == null ? null : topic.toString();
     }
 
     /// The declared queue type that clients see. All types share one engine.

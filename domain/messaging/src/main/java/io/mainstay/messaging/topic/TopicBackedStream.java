@@ -14,15 +14,13 @@ record TopicBackedStream(QueueView stream, String topic, int partition) {
 
     /// Returns `null` for an ordinary queue or stream.
     static @Nullable TopicBackedStream of(QueueView queue) {
-        if (!isTopicBacked(queue)) {
-            return null;
-        }
-        String topic = String.valueOf(queue.arguments().get(TopicArgument.NAME));
-        return new TopicBackedStream(queue, topic, TopicArgument.partition(queue.name(), topic));
+        String topic = queue.topic();
+        return topic == null
+                ? null
+                : new TopicBackedStream(queue, topic, TopicArgument.partition(queue.name(), topic));
     }
 
     static boolean isTopicBacked(QueueView queue) {
-        return queue.type() == QueueView.Type.STREAM
-                && queue.arguments().get(TopicArgument.NAME) != null;
+        return queue.topic() != null;
     }
 }

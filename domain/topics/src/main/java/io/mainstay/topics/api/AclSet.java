@@ -1,9 +1,14 @@
 package io.mainstay.topics.api;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// An immutable snapshot of all [KafkaAcl]s.
 public final class AclSet {
@@ -12,9 +17,22 @@ public final class AclSet {
 
     private final SortedSet<KafkaAcl> all;
 
+    /// The ACLs for exactly one resource name, so that a check need not visit those of others.
+    private final Map<String, List<KafkaAcl>> literal = new HashMap<>();
+
+    /// The ACLs with a prefix or a wildcard.
+    private final List<KafkaAcl> patterns = new ArrayList<>();
+
     /// @param all copied
     public AclSet(Collection<KafkaAcl> all) {
         this.all = Collections.unmodifiableSortedSet(new TreeSet<>(all));
+        for (KafkaAcl acl : this.all) {
+            if (acl.pattern() == KafkaAcl.PREFIXED || acl.name().equals(KafkaAcl.ANY)) {
+                patterns.add(acl);
+            } else {
+                literal.computeIfAbsent(acl.name(), _ -> new ArrayList<>()).add(acl);
+            }
+        }
     }
 
     public SortedSet<KafkaAcl> all() {
@@ -35,7 +53,9 @@ public final class AclSet {
             String principal, String host, byte operation, byte resource, String name) {
         boolean hasNoAcls = true;
         boolean isAllowed = false;
-        for (KafkaAcl acl : all) {
+        List<KafkaAcl> named = literal.getOrDefault(name, List.of());
+        for (int i = 0; i < named.size() + patterns.size(); i++) {
+            KafkaAcl acl = i < named.size() ? named.get(i) : patterns.get(i - named.size());
             if (acl.matchesResource(resource, name)) {
                 hasNoAcls = false;
                 if (acl.matchesClient(principal, host)) {
@@ -48,5 +68,18 @@ public final class AclSet {
             }
         }
         return hasNoAcls || isAllowed;
+    }
+
+    /// Returns whether an ALLOW entry for exactly this principal grants the operation. Ignores hosts
+    /// and DENY entries, so [#isAllowed] must hold as well.
+    public boolean isAllowedByName(String principal, byte operation, byte resource, String name) {
+        return !isEmpty()
+                && Stream.concat(literal.getOrDefault(name, List.of()).stream(), patterns.stream())
+                        .anyMatch(
+                                acl ->
+                                        acl.permission() == KafkaAcl.ALLOW
+                                                && acl.principal().equals(principal)
+                                                && acl.grants(operation)
+                                                && acl.matchesResource(resource, name));
     }
 }

@@ -33,6 +33,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 
 /// Runs Kafka's group coordinator for the partitions of [#TOPIC] that this node leads.
 ///
@@ -326,6 +327,17 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
     public CompletableFuture<? extends ApiMessage> handle(
             AuthorizableRequestContext context, AbstractRequest request, short version) {
         return requests.handle(context, request, version);
+    }
+
+    /// Like the other overload, for a request that may subscribe by pattern.
+    ///
+    /// @param isVisible whether the sender may describe a topic; called on any thread
+    public CompletableFuture<? extends ApiMessage> handle(
+            AuthorizableRequestContext context,
+            AbstractRequest request,
+            short version,
+            Predicate<String> isVisible) {
+        return handle(new PatternAuthorizer.Context(context, isVisible), request, version);
     }
 
     @Override

@@ -85,7 +85,8 @@ record CoordinatorAssembly(
                         .withCoordinatorShardBuilderSupplier(
                                 () ->
                                         new GroupCoordinatorShard.Builder(config, groups)
-                                                .withAuthorizerPlugin(Optional.empty()))
+                                                .withAuthorizerPlugin(
+                                                        Optional.of(PatternAuthorizer.plugin())))
                         .withWriteTimeout(Duration.ofMillis(config.offsetCommitTimeoutMs()))
                         .withCoordinatorRuntimeMetrics(new NoopCoordinatorMetrics())
                         .withCoordinatorMetrics(metrics)

@@ -1,12 +1,17 @@
 package io.mainstay.head.amqp;
 
-import io.mainstay.access.api.Role;
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.AuditLog;
+import io.mainstay.access.api.Authorizer;
+import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.Resource;
+import io.mainstay.access.api.ResourceType;
 import io.mainstay.access.api.UserTags;
 import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.messaging.api.ExchangeView;
+import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TopologyView.Operation;
@@ -26,28 +31,29 @@ final class AmqpAuthorizer {
 
     private final Topology topology;
     private final Authenticator users;
-    private final ClientPrincipal loginUser;
+    private final Principal loginUser;
     private final String vhost;
+    private final Resource vhostResource;
 
     /// The revision of the user database that the fields below were read from.
     private long revision = -1;
 
     /// The current state of the user, or `null` if it was deleted.
-    private @Nullable ClientPrincipal user;
+    private @Nullable Principal user;
 
     /// Whether the node has no users.
     private boolean authDisabled;
 
     /// @param loginUser the user that opened the connection
-    AmqpAuthorizer(
-            Topology topology, Authenticator users, ClientPrincipal loginUser, String vhost) {
+    AmqpAuthorizer(Topology topology, Authenticator users, Principal loginUser, String vhost) {
         this.topology = topology;
         this.users = users;
         this.loginUser = loginUser;
         this.vhost = vhost;
+        this.vhostResource = Resource.global(ResourceType.VHOST, vhost);
     }
 
-    private @Nullable ClientPrincipal currentUser() {
+    private @Nullable Principal currentUser() {
         long current = users.revision();
         if (current != revision) {
             revision = current;
@@ -63,15 +69,49 @@ final class AmqpAuthorizer {
 
     /// Whether the user may publish with another user's `user_id`.
     boolean canImpersonate() {
-        ClientPrincipal current = currentUser();
+        Principal current = currentUser();
         return current != null && current.tags().contains(UserTags.IMPERSONATOR);
     }
 
     /// Whether the user may open the virtual host.
     boolean canConnect() {
         TopologyView view = topology.view();
-        return hasFullAccess(view)
-                || (userExists() && view.permission(loginUser.name(), vhost) != null);
+        Principal current = currentUser();
+        if (current == null
+                || !Authorizer.authorize(current, Action.MESSAGE, vhostResource).isAllowed()) {
+            return false;
+        }
+        if (hasFullAccess(view) || view.permission(current.name(), vhost) != null) {
+            return true;
+        }
+        AuditLog.denied(current.name(), "access to " + vhostResource, "no permission");
+        return false;
+    }
+
+    /// Checks that the user may read the Kafka topic that a stream exposes, if it exposes one. The
+    /// topics domain rejects streams of topics that have ACLs.
+    void checkTopicStream(QueueView queue) throws AmqpException {
+        String topic = queue.topic();
+        if (topic == null) {
+            return;
+        }
+        Principal current = currentUser();
+        Resource resource = Resource.inDefault(ResourceType.TOPIC, topic);
+        if (current == null
+                || !Authorizer.authorize(current, Action.MESSAGE, resource).isAllowed()) {
+            throw new AmqpException(
+                    ReplyCode.ACCESS_REFUSED,
+                    "read access to %s refused for user '%s'"
+                            .formatted(resource, loginUser.name()));
+        }
+    }
+
+    /// Writes the denial to the audit log.
+    private AmqpException refused(String access) {
+        AuditLog.denied(loginUser.name(), access, "no permission");
+        return new AmqpException(
+                ReplyCode.ACCESS_REFUSED,
+                "%s refused for user '%s'".formatted(access, loginUser.name()));
     }
 
     void checkQueue(Operation operation, String name) throws AmqpException {
@@ -88,15 +128,9 @@ final class AmqpAuthorizer {
         if (!hasFullAccess(view)
                 && !(userExists()
                         && view.isPermitted(loginUser.name(), vhost, operation, resource))) {
-            throw new AmqpException(
-                    ReplyCode.ACCESS_REFUSED,
-                    "%s access to %s '%s' in vhost '%s' refused for user '%s'"
-                            .formatted(
-                                    operationName(operation),
-                                    kind,
-                                    resource,
-                                    vhost,
-                                    loginUser.name()));
+            throw refused(
+                    "%s access to %s '%s' in vhost '%s'"
+                            .formatted(operationName(operation), kind, resource, vhost));
         }
     }
 
@@ -110,23 +144,18 @@ final class AmqpAuthorizer {
         if (!hasFullAccess(view)
                 && !view.isTopicPermitted(
                         loginUser.name(), vhost, exchange.name(), operation, routingKey)) {
-            throw new AmqpException(
-                    ReplyCode.ACCESS_REFUSED,
-                    "%s access to topic '%s' in exchange '%s' in vhost '%s' refused for user '%s'"
+            throw refused(
+                    "%s access to topic '%s' in exchange '%s' in vhost '%s'"
                             .formatted(
-                                    operationName(operation),
-                                    routingKey,
-                                    exchange.name(),
-                                    vhost,
-                                    loginUser.name()));
+                                    operationName(operation), routingKey, exchange.name(), vhost));
         }
     }
 
     private boolean hasFullAccess(TopologyView view) {
-        ClientPrincipal current = currentUser();
+        Principal current = currentUser();
         return current != null
                 && (authDisabled
-                        || (current.role() == Role.ADMIN
+                        || (Authorizer.isAllowed(current, Action.BYPASS_ACLS, vhostResource)
                                 && view.permission(current.name(), vhost) == null));
     }
 

@@ -90,6 +90,7 @@ final class AmqpConsumeHandler {
         }
         channel.connection().authorizer().checkQueue(Operation.READ, name);
         QueueView queue = queues.requireAccessibleQueue(name);
+        channel.connection().authorizer().checkTopicStream(queue);
         int priority = ConsumerArguments.priority(queue, consume.arguments());
         ConsumerArguments.checkFailover(queue, consume.arguments());
         ConsumerArguments.checkStream(queue, consume.noAck(), prefetch, consume.arguments());

@@ -1,11 +1,11 @@
 package io.mainstay.head.amqp;
 
+import io.mainstay.access.api.Principal;
 import io.mainstay.common.Check;
 import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.AmqpMethod;
 import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.ReplyCode;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.message.FieldTable;
@@ -55,7 +55,7 @@ final class AmqpHandshake {
     private @Nullable AmqpLogin login;
     private String mechanism = "";
     private FieldTable clientProperties = FieldTable.EMPTY;
-    private ClientPrincipal user = ClientPrincipal.ANONYMOUS;
+    private Principal user = Principal.ANONYMOUS;
     private Tuning tuning = new Tuning(0, 0, 0);
 
     /// The negotiated connection parameters.
@@ -172,7 +172,7 @@ final class AmqpHandshake {
             return;
         }
         switch (outcome) {
-            case AmqpLogin.Outcome.Granted(ClientPrincipal granted) -> {
+            case AmqpLogin.Outcome.Granted(Principal granted) -> {
                 user = granted;
                 step = Step.TUNE_OK;
                 connection

@@ -1,9 +1,9 @@
 package io.mainstay.head.amqp;
 
+import io.mainstay.access.api.Principal;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.ClientPrincipal;
 
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ final class AmqpLogin {
     /// The result of a login attempt.
     sealed interface Outcome {
 
-        record Granted(ClientPrincipal user) implements Outcome {}
+        record Granted(Principal user) implements Outcome {}
 
         /// @param reason for the log only; never sent to the client
         record Rejected(String reason) implements Outcome {}
@@ -89,8 +89,7 @@ final class AmqpLogin {
                             && password.equals(GUEST);
             done.accept(
                     guest
-                            ? new Outcome.Granted(
-                                    new ClientPrincipal(GUEST, ClientPrincipal.ANONYMOUS.role()))
+                            ? new Outcome.Granted(new Principal(GUEST, Principal.ANONYMOUS.role()))
                             : new Outcome.Rejected(
                                     "no users exist, so only guest with the password guest can log in"));
             return;
@@ -105,7 +104,7 @@ final class AmqpLogin {
 
     private static Outcome toOutcome(AuthResult verdict) {
         return switch (verdict) {
-            case AuthResult.Granted(ClientPrincipal principal) -> new Outcome.Granted(principal);
+            case AuthResult.Granted(Principal principal) -> new Outcome.Granted(principal);
             case AuthResult.Denied _ -> new Outcome.Rejected("invalid user name or password");
             case AuthResult.NeedsFullCheck _, AuthResult.Unavailable _ ->
                     new Outcome.Rejected("credentials cannot be verified at the moment");

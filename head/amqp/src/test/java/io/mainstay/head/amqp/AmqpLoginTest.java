@@ -2,12 +2,12 @@ package io.mainstay.head.amqp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Role;
 import io.mainstay.head.amqp.AmqpHeadConfig.LoginName;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.ClientPrincipal;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -34,7 +34,7 @@ class AmqpLoginTest {
                 @Override
                 public AuthResult checkFast(AuthCredentials credentials) {
                     return new AuthResult.Granted(
-                            new ClientPrincipal(AmqpLogin.userName(credentials), Role.CLIENT));
+                            new Principal(AmqpLogin.userName(credentials), Role.CLIENT));
                 }
 
                 @Override
@@ -55,7 +55,7 @@ class AmqpLoginTest {
     private static @Nullable String loggedInUser(
             Authenticator users, boolean loopback, String mechanism, String response) {
         return login(users, loopback, mechanism, response)
-                        instanceof AmqpLogin.Outcome.Granted(ClientPrincipal user)
+                        instanceof AmqpLogin.Outcome.Granted(Principal user)
                 ? user.name()
                 : null;
     }

@@ -10,11 +10,11 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 
+import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Role;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.messaging.api.PublishAlarm;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyChange.PutPermission;
@@ -129,7 +129,7 @@ class AmqpUsersTest {
         try (Connection connection = connect("root", "secret")) {
             Channel channel = connection.createChannel();
             channel.queueDeclare("q", true, false, false, null);
-            users.change(new ClientPrincipal("root", Role.CLIENT));
+            users.change(new Principal("root", Role.CLIENT));
             assertRejected(
                     () -> channel.queueDeclare("r", true, false, false, null),
                     "ACCESS_REFUSED - configure access to queue 'r' in vhost '/' refused for user 'root'");
@@ -155,7 +155,7 @@ class AmqpUsersTest {
                     () -> channel.queueDeclarePassive("q"),
                     "PRECONDITION_FAILED - user_id property set to 'somebody' but authenticated user was 'root'");
             users.change(
-                    new ClientPrincipal(
+                    new Principal(
                             "root",
                             Role.ADMIN,
                             List.of(),
@@ -321,10 +321,10 @@ class AmqpUsersTest {
     private static final class TwoUsers implements Authenticator {
 
         private volatile long revision;
-        private volatile ClientPrincipal changed;
+        private volatile Principal changed;
 
         /// Pass `null` to delete the user.
-        void change(ClientPrincipal user) {
+        void change(Principal user) {
             changed = user;
             revision++;
         }
@@ -340,7 +340,7 @@ class AmqpUsersTest {
         }
 
         @Override
-        public ClientPrincipal refresh(ClientPrincipal entered) {
+        public Principal refresh(Principal entered) {
             return revision == 0 ? entered : changed;
         }
 
@@ -362,7 +362,7 @@ class AmqpUsersTest {
                 case AuthCredentials.Basic(String user, String password)
                         when password.equals("secret") ->
                         new AuthResult.Granted(
-                                new ClientPrincipal(
+                                new Principal(
                                         user, user.equals("root") ? Role.ADMIN : Role.SERVICE));
                 default -> new AuthResult.Denied();
             };

@@ -1,6 +1,7 @@
 package io.mainstay.head.base;
 
 import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.UserInfo;
 import io.mainstay.access.api.VerificationResult;
 
@@ -19,8 +20,7 @@ import java.util.function.Consumer;
 public record AccessAuthenticator(AccessControl access, boolean alwaysRequired)
         implements Authenticator {
 
-    private static final AuthResult GRANTED_ANONYMOUS =
-            new AuthResult.Granted(ClientPrincipal.ANONYMOUS);
+    private static final AuthResult GRANTED_ANONYMOUS = new AuthResult.Granted(Principal.ANONYMOUS);
 
     @Override
     public boolean isRequired() {
@@ -33,10 +33,17 @@ public record AccessAuthenticator(AccessControl access, boolean alwaysRequired)
     }
 
     @Override
-    public @Nullable ClientPrincipal refresh(ClientPrincipal previous) {
-        return isRequired()
-                ? access.user(previous.name()).map(AccessAuthenticator::principal).orElse(null)
-                : previous;
+    public @Nullable Principal refresh(Principal previous) {
+        if (!isRequired()) {
+            return previous;
+        }
+        Principal current = access.user(previous.name()).map(UserInfo::principal).orElse(null);
+        // Only AMQP's initial guest has a name without being stored. It becomes the stored guest.
+        boolean isSameUser =
+                current != null
+                        && (previous.createdMs() == current.createdMs()
+                                || previous.createdMs() == Principal.NOT_STORED);
+        return isSameUser ? current : null;
     }
 
     @Override
@@ -69,22 +76,12 @@ public record AccessAuthenticator(AccessControl access, boolean alwaysRequired)
     }
 
     private static AuthResult granted(UserInfo user) {
-        return new AuthResult.Granted(principal(user));
-    }
-
-    private static ClientPrincipal principal(UserInfo user) {
-        return new ClientPrincipal(user.name(), user.role(), user.namespaces(), user.tags());
+        return new AuthResult.Granted(user.principal());
     }
 
     private static AuthResult toAuthResult(VerificationResult verification) {
         return switch (verification) {
-            case VerificationResult.Granted(var verified) ->
-                    new AuthResult.Granted(
-                            new ClientPrincipal(
-                                    verified.user(),
-                                    verified.role(),
-                                    verified.namespaces(),
-                                    verified.tags()));
+            case VerificationResult.Granted(Principal verified) -> new AuthResult.Granted(verified);
             case VerificationResult.Denied denied -> new AuthResult.Denied();
             case VerificationResult.NotCached unsure -> new AuthResult.NeedsFullCheck();
             case VerificationResult.Unavailable unavailable -> new AuthResult.Unavailable();

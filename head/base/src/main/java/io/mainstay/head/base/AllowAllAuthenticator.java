@@ -1,12 +1,14 @@
 package io.mainstay.head.base;
 
+import io.mainstay.access.api.Principal;
+
 import java.util.function.Consumer;
 
 /// Accepts every client, whatever credentials it sends: stock clients send credentials even when
 /// none are required.
 final class AllowAllAuthenticator implements Authenticator {
 
-    private static final AuthResult GRANTED = new AuthResult.Granted(ClientPrincipal.ANONYMOUS);
+    private static final AuthResult GRANTED = new AuthResult.Granted(Principal.ANONYMOUS);
 
     @Override
     public boolean isRequired() {

@@ -1,9 +1,11 @@
 package io.mainstay.head.base;
 
+import io.mainstay.access.api.Principal;
+
 /// The result of checking credentials with an [Authenticator].
 public sealed interface AuthResult {
 
-    record Granted(ClientPrincipal principal) implements AuthResult {}
+    record Granted(Principal principal) implements AuthResult {}
 
     /// The credentials are wrong, unknown or blocked. The client cannot distinguish these cases.
     record Denied() implements AuthResult {}

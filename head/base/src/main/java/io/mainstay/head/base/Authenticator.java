@@ -1,5 +1,7 @@
 package io.mainstay.head.base;
 
+import io.mainstay.access.api.Principal;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.function.Consumer;
@@ -19,9 +21,9 @@ public interface Authenticator {
     }
 
     /// Returns the current principal and permissions of a client that authenticated earlier, or
-    /// `null` if it would now be rejected. Cheap enough for event loops, and needed only after
-    /// [#revision] has increased.
-    default @Nullable ClientPrincipal refresh(ClientPrincipal previous) {
+    /// `null` if its user was deleted, even if a new user has the same name. Cheap enough for event
+    /// loops, and needed only after [#revision] has increased.
+    default @Nullable Principal refresh(Principal previous) {
         return previous;
     }
 

@@ -2,6 +2,7 @@ package io.mainstay.head.base;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AuthPort;
+import io.mainstay.access.api.Principal;
 
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +42,7 @@ public record PortAuthenticator(
     }
 
     @Override
-    public @Nullable ClientPrincipal refresh(ClientPrincipal previous) {
+    public @Nullable Principal refresh(Principal previous) {
         return isRequired() || (checksOptionalCredentials && !previous.name().isEmpty())
                 ? delegate.refresh(previous)
                 : previous;
@@ -51,7 +52,7 @@ public record PortAuthenticator(
     public AuthResult checkFast(AuthCredentials credentials) {
         return isRequired() || checksOptionalCredentials
                 ? delegate.checkFast(credentials)
-                : new AuthResult.Granted(ClientPrincipal.ANONYMOUS);
+                : new AuthResult.Granted(Principal.ANONYMOUS);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.mainstay.head.base;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.access.api.AccessOutcome;
+import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.service.AccessService;
 import io.mainstay.access.state.AccessMachine;
@@ -29,8 +30,6 @@ import java.util.function.Consumer;
 class AccessAuthenticatorTest {
 
     private static final AuthCredentials ROOT = new AuthCredentials.Basic("root", "root password");
-    private static final AuthResult ADMIN =
-            new AuthResult.Granted(new ClientPrincipal("root", Role.ADMIN));
 
     @TempDir Path directory;
 
@@ -62,6 +61,10 @@ class AccessAuthenticatorTest {
         journal.close();
     }
 
+    private AuthResult root() {
+        return new AuthResult.Granted(access.user("root").orElseThrow().principal());
+    }
+
     private static <T> T await(Consumer<Consumer<T>> call) throws Exception {
         CompletableFuture<T> response = new CompletableFuture<>();
         call.accept(response::complete);
@@ -72,7 +75,7 @@ class AccessAuthenticatorTest {
     void loopbackNodeWithoutUsersAcceptsAllClients() {
         assertThat(authenticator.isRequired()).isFalse();
         assertThat(authenticator.checkFast(ROOT))
-                .isEqualTo(new AuthResult.Granted(ClientPrincipal.ANONYMOUS));
+                .isEqualTo(new AuthResult.Granted(Principal.ANONYMOUS));
         AccessAuthenticator always = new AccessAuthenticator(access, true);
         assertThat(always.isRequired()).isTrue();
         assertThat(always.checkFast(new AuthCredentials.Bearer("x")))
@@ -88,8 +91,8 @@ class AccessAuthenticatorTest {
         assertThat(
                         AccessAuthenticatorTest.<AuthResult>await(
                                 done -> authenticator.check(ROOT, done)))
-                .isEqualTo(ADMIN);
-        assertThat(authenticator.checkFast(ROOT)).isEqualTo(ADMIN);
+                .isEqualTo(root());
+        assertThat(authenticator.checkFast(ROOT)).isEqualTo(root());
         assertThat(
                         AccessAuthenticatorTest.<AuthResult>await(
                                 done ->
@@ -100,7 +103,7 @@ class AccessAuthenticatorTest {
         String token = access.newToken();
         AccessAuthenticatorTest.<AccessOutcome>await(
                 done -> access.putToken("root", "ci", token, done));
-        assertThat(authenticator.checkFast(new AuthCredentials.Bearer(token))).isEqualTo(ADMIN);
+        assertThat(authenticator.checkFast(new AuthCredentials.Bearer(token))).isEqualTo(root());
         assertThat(authenticator.checkFast(new AuthCredentials.Bearer("x")))
                 .isEqualTo(new AuthResult.Denied());
     }

@@ -3,7 +3,7 @@ package io.mainstay.head.dtm;
 import static io.vertx.core.http.HttpMethod.GET;
 import static io.vertx.core.http.HttpMethod.POST;
 
-import io.mainstay.head.dtm.DtmRoute.Permission;
+import io.mainstay.access.api.Action;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
@@ -41,50 +41,42 @@ final class DtmCalls {
     List<DtmRoute> routes() {
         return List.of(
                 new DtmRoute(
-                        GET,
-                        "/api/ping",
-                        Permission.NONE,
-                        request -> request.respond(Map.of("msg", "pong"))),
-                new DtmRoute(GET, "/api/metrics", Permission.READ, this::metrics),
+                        GET, "/api/ping", null, request -> request.respond(Map.of("msg", "pong"))),
+                new DtmRoute(GET, "/api/metrics", Action.READ, this::metrics),
                 new DtmRoute(
                         GET,
                         "/api/dtmsvr/version",
-                        Permission.NONE,
+                        null,
                         request -> request.respond(Map.of("version", version))),
-                new DtmRoute(GET, "/api/dtmsvr/newGid", Permission.USE, handler::newGid),
+                new DtmRoute(GET, "/api/dtmsvr/newGid", Action.WRITE, handler::newGid),
                 new DtmRoute(
-                        POST,
-                        "/api/dtmsvr/prepare",
-                        Permission.USE,
-                        withJsonBody(handler::prepare)),
+                        POST, "/api/dtmsvr/prepare", Action.WRITE, withJsonBody(handler::prepare)),
                 new DtmRoute(
-                        POST, "/api/dtmsvr/submit", Permission.USE, withJsonBody(handler::submit)),
-                new DtmRoute(
-                        POST, "/api/dtmsvr/abort", Permission.USE, withJsonBody(handler::abort)),
+                        POST, "/api/dtmsvr/submit", Action.WRITE, withJsonBody(handler::submit)),
+                new DtmRoute(POST, "/api/dtmsvr/abort", Action.WRITE, withJsonBody(handler::abort)),
                 new DtmRoute(
                         POST,
                         "/api/dtmsvr/registerBranch",
-                        Permission.USE,
+                        Action.WRITE,
                         withJsonBody(handler::register)),
                 new DtmRoute(
                         POST,
                         "/api/dtmsvr/registerXaBranch",
-                        Permission.USE,
+                        Action.WRITE,
                         withJsonBody(handler::register)),
                 new DtmRoute(
                         POST,
                         "/api/dtmsvr/registerTccBranch",
-                        Permission.USE,
+                        Action.WRITE,
                         withJsonBody(handler::register)),
                 new DtmRoute(
                         POST,
                         "/api/dtmsvr" + DtmWorkflowHandler.PREPARE_PATH,
-                        Permission.USE,
+                        Action.WRITE,
                         withJsonBody(handler::prepareWorkflow)),
-                new DtmRoute(POST, "/api/dtmsvr/report", Permission.USE, this::report),
-                new DtmRoute(POST, "/api/dtmsvr/forceStop", Permission.OPERATE, this::stop),
-                new DtmRoute(
-                        POST, "/api/dtmsvr/resetNextCronTime", Permission.OPERATE, this::retry));
+                new DtmRoute(POST, "/api/dtmsvr/report", Action.WRITE, this::report),
+                new DtmRoute(POST, "/api/dtmsvr/forceStop", Action.OPERATE, this::stop),
+                new DtmRoute(POST, "/api/dtmsvr/resetNextCronTime", Action.OPERATE, this::retry));
     }
 
     private static DtmRoute.Call withJsonBody(DtmTransactionHandler.Operation call) {

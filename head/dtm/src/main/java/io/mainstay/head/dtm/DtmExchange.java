@@ -1,6 +1,6 @@
 package io.mainstay.head.dtm;
 
-import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.access.api.Principal;
 import io.mainstay.transactions.api.TransactionOutcome;
 
 import java.util.Map;
@@ -13,7 +13,7 @@ interface DtmExchange {
     /// The field with dtm's result keyword, for clients that ignore the status code.
     String RESULT = "dtm_result";
 
-    ClientPrincipal principal();
+    Principal principal();
 
     /// Returns the protocol for branches whose addresses do not specify one.
     BranchProtocol protocol();

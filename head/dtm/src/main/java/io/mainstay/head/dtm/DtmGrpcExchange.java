@@ -1,6 +1,6 @@
 package io.mainstay.head.dtm;
 
-import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.access.api.Principal;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -17,7 +17,7 @@ import java.util.function.Function;
 /// @param encoder encodes the response message
 record DtmGrpcExchange(
         HttpServerRequest request,
-        ClientPrincipal principal,
+        Principal principal,
         Function<Map<String, Object>, Buffer> encoder)
         implements DtmExchange {
 

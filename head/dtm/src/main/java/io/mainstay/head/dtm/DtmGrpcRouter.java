@@ -1,11 +1,12 @@
 package io.mainstay.head.dtm;
 
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.Authorizer;
+import io.mainstay.access.api.Principal;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.web.HttpAuthGate;
 import io.mainstay.head.web.HttpResponses;
 import io.mainstay.head.web.RequestBodyReader;
-import io.mainstay.registry.api.InstanceKey;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
@@ -29,7 +30,7 @@ final class DtmGrpcRouter implements Handler<HttpServerRequest> {
     }
 
     private record Method(
-            DtmRoute.Permission permission,
+            Action action,
             DtmTransactionHandler.Operation call,
             RequestDecoder decoder,
             Function<Map<String, Object>, Buffer> encoder) {}
@@ -47,7 +48,7 @@ final class DtmGrpcRouter implements Handler<HttpServerRequest> {
                 Map.of(
                         "NewGid",
                         new Method(
-                                DtmRoute.Permission.USE,
+                                Action.WRITE,
                                 (exchange, _) -> handler.newGid(exchange),
                                 _ -> new byte[0],
                                 DtmGrpcConverter::gid),
@@ -59,7 +60,7 @@ final class DtmGrpcRouter implements Handler<HttpServerRequest> {
                         withEmptyResponse(handler::abort, DtmGrpcConverter::transaction),
                         "PrepareWorkflow",
                         new Method(
-                                DtmRoute.Permission.USE,
+                                Action.WRITE,
                                 handler::prepareWorkflow,
                                 DtmGrpcConverter::transaction,
                                 DtmGrpcConverter::progress),
@@ -71,7 +72,7 @@ final class DtmGrpcRouter implements Handler<HttpServerRequest> {
                         withEmptyResponse(topics::unsubscribe, DtmGrpcConverter::topic),
                         "DeleteTopic",
                         new Method(
-                                DtmRoute.Permission.OPERATE,
+                                Action.OPERATE,
                                 topics::delete,
                                 DtmGrpcConverter::topic,
                                 _ -> Buffer.buffer()));
@@ -90,7 +91,7 @@ final class DtmGrpcRouter implements Handler<HttpServerRequest> {
 
     private static Method withEmptyResponse(
             DtmTransactionHandler.Operation call, RequestDecoder decoder) {
-        return new Method(DtmRoute.Permission.USE, call, decoder, _ -> Buffer.buffer());
+        return new Method(Action.WRITE, call, decoder, _ -> Buffer.buffer());
     }
 
     @Override
@@ -110,9 +111,8 @@ final class DtmGrpcRouter implements Handler<HttpServerRequest> {
         }
     }
 
-    private void dispatch(HttpServerRequest request, Method method, ClientPrincipal principal) {
-        if (!method.permission().isGrantedTo(principal.role())
-                || !principal.canAccess(InstanceKey.DEFAULT_NAMESPACE)) {
+    private void dispatch(HttpServerRequest request, Method method, Principal principal) {
+        if (!Authorizer.authorize(principal, method.action(), DtmRoute.TRANSACTIONS).isAllowed()) {
             DtmGrpcExchange.sendError(
                     request,
                     DtmGrpcExchange.PERMISSION_DENIED,

@@ -1,6 +1,6 @@
 package io.mainstay.head.dtm;
 
-import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.access.api.Principal;
 import io.mainstay.head.web.JsonResponses;
 import io.mainstay.head.web.RequestBodyReader;
 import io.vertx.core.Context;
@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /// A dtm HTTP request that has been routed and authorized. Confined to the connection's event loop.
-record DtmHttpExchange(HttpServerRequest http, ClientPrincipal principal, int maxBytes)
+record DtmHttpExchange(HttpServerRequest http, Principal principal, int maxBytes)
         implements DtmExchange {
 
     interface BodyCall {

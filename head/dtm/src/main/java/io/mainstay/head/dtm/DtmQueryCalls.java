@@ -2,7 +2,7 @@ package io.mainstay.head.dtm;
 
 import static io.vertx.core.http.HttpMethod.GET;
 
-import io.mainstay.head.dtm.DtmRoute.Permission;
+import io.mainstay.access.api.Action;
 import io.mainstay.platform.Clock;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
@@ -30,9 +30,9 @@ final class DtmQueryCalls {
 
     List<DtmRoute> routes() {
         return List.of(
-                new DtmRoute(GET, "/api/dtmsvr/query", Permission.READ, this::query),
-                new DtmRoute(GET, "/api/dtmsvr/all", Permission.READ, this::all),
-                new DtmRoute(GET, "/api/dtmsvr/resetCronTime", Permission.OPERATE, this::retryAll));
+                new DtmRoute(GET, "/api/dtmsvr/query", Action.READ, this::query),
+                new DtmRoute(GET, "/api/dtmsvr/all", Action.READ, this::all),
+                new DtmRoute(GET, "/api/dtmsvr/resetCronTime", Action.OPERATE, this::retryAll));
     }
 
     private void query(DtmHttpExchange request) throws InvalidDtmRequestException {
@@ -42,7 +42,10 @@ final class DtmQueryCalls {
         }
         Optional<GlobalTransaction> found = transactions.find(gid);
         Map<String, Object> response = new LinkedHashMap<>();
-        response.put("transaction", found.map(DtmTransactionJson::transaction).orElse(null));
+        response.put(
+                "transaction",
+                found.map(each -> DtmTransactionJson.transaction(each, request.principal()))
+                        .orElse(null));
         response.put("branches", found.map(DtmTransactionJson::branches).orElse(List.of()));
         request.respond(response);
     }
@@ -66,7 +69,11 @@ final class DtmQueryCalls {
                         : transactions.find(gid).stream().toList();
         boolean hasMore = gid.isEmpty() && !found.isEmpty() && found.size() == limit;
         Map<String, Object> response = new LinkedHashMap<>();
-        response.put("transactions", found.stream().map(DtmTransactionJson::transaction).toList());
+        response.put(
+                "transactions",
+                found.stream()
+                        .map(each -> DtmTransactionJson.transaction(each, request.principal()))
+                        .toList());
         response.put(
                 "next_position",
                 hasMore ? found.getLast().createdMs() + "-" + found.getLast().gid() : "");

@@ -1,14 +1,16 @@
 package io.mainstay.head.dtm;
 
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.Authorizer;
+import io.mainstay.access.api.Decision;
+import io.mainstay.access.api.Principal;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.web.HostHeaderCheck;
 import io.mainstay.head.web.HttpAuthGate;
 import io.mainstay.head.web.PathSegments;
 import io.mainstay.head.web.RouteTable;
 import io.mainstay.head.web.RouteTable.Match;
 import io.mainstay.head.web.WebServerConfig;
-import io.mainstay.registry.api.InstanceKey;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpServerRequest;
 
@@ -63,22 +65,29 @@ final class DtmRouter implements Handler<HttpServerRequest> {
                     "Browser requests (with an Origin header) are not allowed on this port");
         } else if (found == null) {
             respondNoRoute(request, parts);
-        } else if (found.route().permission() == DtmRoute.Permission.NONE) {
-            dispatch(request, found.route(), ClientPrincipal.ANONYMOUS);
         } else {
-            gate.authenticate(request, principal -> authorize(request, found.route(), principal));
+            DtmRoute route = found.route();
+            Action action = route.action();
+            if (action == null) {
+                dispatch(request, route, Principal.ANONYMOUS);
+            } else {
+                gate.authenticate(
+                        request, principal -> authorize(request, route, action, principal));
+            }
         }
     }
 
-    private void authorize(HttpServerRequest request, DtmRoute route, ClientPrincipal principal) {
-        if (!route.permission().isGrantedTo(principal.role())) {
+    private void authorize(
+            HttpServerRequest request, DtmRoute route, Action action, Principal principal) {
+        Decision decision = Authorizer.authorize(principal, action, DtmRoute.TRANSACTIONS);
+        if (decision == Decision.DENIED_BY_ROLE) {
             DtmHttpExchange.result(
                     request,
                     403,
                     "",
                     "User '%s' with role %s is not authorized to call %s"
                             .formatted(principal.displayName(), principal.role(), route.path()));
-        } else if (!principal.canAccess(InstanceKey.DEFAULT_NAMESPACE)) {
+        } else if (!decision.isAllowed()) {
             DtmHttpExchange.result(
                     request,
                     403,
@@ -87,13 +96,13 @@ final class DtmRouter implements Handler<HttpServerRequest> {
                             .formatted(
                                     principal.displayName(),
                                     principal.namespaces(),
-                                    InstanceKey.DEFAULT_NAMESPACE));
+                                    DtmRoute.TRANSACTIONS.namespace()));
         } else {
             dispatch(request, route, principal);
         }
     }
 
-    private void dispatch(HttpServerRequest http, DtmRoute route, ClientPrincipal principal) {
+    private void dispatch(HttpServerRequest http, DtmRoute route, Principal principal) {
         http.routed(route.path());
         DtmHttpExchange request = new DtmHttpExchange(http, principal, web.limits().bodyBytes());
         try {

@@ -1,5 +1,8 @@
 package io.mainstay.head.dtm;
 
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.Authorizer;
+import io.mainstay.access.api.Principal;
 import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.BranchOperation;
 import io.mainstay.transactions.api.GlobalTransaction;
@@ -12,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Renders transactions in dtm's JSON format. Empty fields are omitted.
@@ -19,7 +23,8 @@ final class DtmTransactionJson {
 
     private DtmTransactionJson() {}
 
-    static Map<String, Object> transaction(GlobalTransaction transaction) {
+    /// Header values are often credentials, so only a caller who may run transactions sees them.
+    static Map<String, Object> transaction(GlobalTransaction transaction, Principal caller) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("id", transaction.number());
         fields.put("create_time", time(transaction.createdMs()));
@@ -50,7 +55,11 @@ final class DtmTransactionJson {
         fields.put("request_timeout", transaction.policy().requestMs() / 1_000);
         fields.put("retry_interval", transaction.policy().retryMs() / 1_000);
         if (!transaction.policy().headers().isEmpty()) {
-            fields.put("branch_headers", transaction.policy().headers());
+            Map<String, String> headers = new TreeMap<>(transaction.policy().headers());
+            if (!Authorizer.isAllowed(caller, Action.WRITE, DtmRoute.TRANSACTIONS)) {
+                headers.replaceAll((_, _) -> "***");
+            }
+            fields.put("branch_headers", headers);
         }
         return fields;
     }

@@ -53,7 +53,7 @@ final class DtmWorkflowHandler {
         List<Map<String, Object>> steps = new ArrayList<>();
         workflow.branches().forEach(step -> steps.add(row(workflow.gid(), step)));
         Map<String, Object> response = new LinkedHashMap<>();
-        response.put("transaction", DtmTransactionJson.transaction(workflow));
+        response.put("transaction", DtmTransactionJson.transaction(workflow, exchange.principal()));
         response.put("progresses", steps);
         exchange.respond(response);
     }

@@ -2,8 +2,8 @@ package io.mainstay.head.dtm;
 
 import static io.vertx.core.http.HttpMethod.POST;
 
-import io.mainstay.head.base.ClientPrincipal;
-import io.mainstay.head.dtm.DtmRoute.Permission;
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.Principal;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +26,7 @@ record JsonRpcCalls(Map<String, DtmTransactionHandler.Operation> methods) {
                 new DtmRoute(
                         POST,
                         "/api/json-rpc",
-                        Permission.USE,
+                        Action.WRITE,
                         request -> request.body(body -> call(request, body))));
     }
 
@@ -81,7 +81,7 @@ record JsonRpcCalls(Map<String, DtmTransactionHandler.Operation> methods) {
     private record JsonRpcExchange(DtmHttpExchange request, Object id) implements DtmExchange {
 
         @Override
-        public ClientPrincipal principal() {
+        public Principal principal() {
             return request.principal();
         }
 

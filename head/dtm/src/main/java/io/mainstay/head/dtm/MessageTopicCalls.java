@@ -3,7 +3,7 @@ package io.mainstay.head.dtm;
 import static io.vertx.core.http.HttpMethod.DELETE;
 import static io.vertx.core.http.HttpMethod.GET;
 
-import io.mainstay.head.dtm.DtmRoute.Permission;
+import io.mainstay.access.api.Action;
 import io.mainstay.head.web.PathSegments;
 import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.MessageTopic;
@@ -35,11 +35,11 @@ final class MessageTopicCalls {
 
     List<DtmRoute> routes() {
         return List.of(
-                new DtmRoute(GET, "/api/dtmsvr/subscribe", Permission.USE, this::subscribe),
-                new DtmRoute(GET, "/api/dtmsvr/unsubscribe", Permission.USE, this::unsubscribe),
-                new DtmRoute(DELETE, "/api/dtmsvr/topic/{name}", Permission.OPERATE, this::delete),
-                new DtmRoute(GET, "/api/dtmsvr/queryKV", Permission.READ, this::query),
-                new DtmRoute(GET, "/api/dtmsvr/scanKV", Permission.READ, this::scan));
+                new DtmRoute(GET, "/api/dtmsvr/subscribe", Action.WRITE, this::subscribe),
+                new DtmRoute(GET, "/api/dtmsvr/unsubscribe", Action.WRITE, this::unsubscribe),
+                new DtmRoute(DELETE, "/api/dtmsvr/topic/{name}", Action.OPERATE, this::delete),
+                new DtmRoute(GET, "/api/dtmsvr/queryKV", Action.READ, this::query),
+                new DtmRoute(GET, "/api/dtmsvr/scanKV", Action.READ, this::scan));
     }
 
     private void subscribe(DtmHttpExchange request) throws InvalidDtmRequestException {

@@ -1,10 +1,16 @@
 package io.mainstay.head.dtm;
 
-import io.mainstay.access.api.Role;
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.AuditLog;
+import io.mainstay.access.api.Authorizer;
+import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.Resource;
+import io.mainstay.access.api.ResourceType;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TopologyView.Operation;
+import io.mainstay.messaging.api.VhostView;
 import io.mainstay.transactions.api.TransactionBranch;
 
 import java.util.List;
@@ -20,7 +26,7 @@ record QueueBranchAuthorizer(Authenticator users, Supplier<TopologyView> topolog
     private static final String DEFAULT_EXCHANGE = "amq.default";
 
     /// @throws InvalidDtmRequestException if the user lacks a permission
-    void check(ClientPrincipal principal, String checkTarget, List<TransactionBranch> branches)
+    void check(Principal principal, String checkTarget, List<TransactionBranch> branches)
             throws InvalidDtmRequestException {
         check(principal, checkTarget);
         for (TransactionBranch branch : branches) {
@@ -29,7 +35,7 @@ record QueueBranchAuthorizer(Authenticator users, Supplier<TopologyView> topolog
         }
     }
 
-    private void check(ClientPrincipal principal, String target) throws InvalidDtmRequestException {
+    private void check(Principal principal, String target) throws InvalidDtmRequestException {
         if (!QueueAddress.isQueueAddress(target) || !users.isRequired()) {
             return;
         }
@@ -41,15 +47,33 @@ record QueueBranchAuthorizer(Authenticator users, Supplier<TopologyView> topolog
         }
         TopologyView view = topology.get();
         boolean isUnrestricted =
-                principal.role() == Role.ADMIN
+                Authorizer.isAllowed(
+                                principal,
+                                Action.BYPASS_ACLS,
+                                Resource.global(ResourceType.VHOST, address.vhost()))
                         && view.permission(principal.name(), address.vhost()) == null;
         String exchange = address.exchange().isEmpty() ? DEFAULT_EXCHANGE : address.exchange();
         if (!isUnrestricted
-                && !view.isPermitted(
-                        principal.name(), address.vhost(), Operation.WRITE, exchange)) {
+                && !(view.isPermitted(principal.name(), address.vhost(), Operation.WRITE, exchange)
+                        && isRoutingKeyPermitted(view, principal.name(), address))) {
+            AuditLog.denied(principal.name(), "write on " + address.describe(), "no permission");
             throw new InvalidDtmRequestException(
                     "User '%s' is not authorized to publish to exchange '%s' in virtual host '%s'"
                             .formatted(principal.displayName(), exchange, address.vhost()));
         }
+    }
+
+    /// Topic permissions apply to topic exchanges only.
+    private static boolean isRoutingKeyPermitted(
+            TopologyView view, String user, QueueAddress address) {
+        VhostView vhost = view.vhost(address.vhost());
+        ExchangeView exchange = vhost == null ? null : vhost.exchange(address.exchange());
+        return (exchange != null && exchange.routing() != ExchangeView.Routing.TOPIC)
+                || view.isTopicPermitted(
+                        user,
+                        address.vhost(),
+                        address.exchange(),
+                        Operation.WRITE,
+                        address.routingKey());
     }
 }

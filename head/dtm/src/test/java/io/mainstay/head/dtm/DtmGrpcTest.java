@@ -2,7 +2,7 @@ package io.mainstay.head.dtm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.access.api.Principal;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchOperation;
 import io.mainstay.transactions.api.CallResult;
@@ -69,7 +69,7 @@ class DtmGrpcTest {
                                         DtmGrpcExchange caller =
                                                 new DtmGrpcExchange(
                                                         request,
-                                                        ClientPrincipal.ANONYMOUS,
+                                                        Principal.ANONYMOUS,
                                                         DtmGrpcConverter::gid);
                                         request.body()
                                                 .onSuccess(

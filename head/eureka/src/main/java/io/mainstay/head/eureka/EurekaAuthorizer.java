@@ -1,26 +1,31 @@
 package io.mainstay.head.eureka;
 
-import io.mainstay.access.api.Role;
-import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.Authorizer;
+import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.Resource;
+import io.mainstay.access.api.ResourceType;
 import io.vertx.core.http.HttpMethod;
 
-/// Authorizes requests on the Eureka port. The user's role decides between read and write access,
-/// and the user's namespaces decide where it applies.
+/// Maps requests on the Eureka port to actions of the [Authorizer], and denials to messages.
 final class EurekaAuthorizer {
+
+    private static final Resource REGISTRY = Resource.global(ResourceType.SERVICE, "");
 
     private EurekaAuthorizer() {}
 
-    static boolean isAllowed(Role role, HttpMethod method) {
-        return switch (role) {
-            case ADMIN, OPERATOR, SERVICE -> true;
-            case VIEWER -> method == HttpMethod.GET;
-            case CLIENT -> false;
-        };
+    /// Checks the role alone, before the path is parsed.
+    static boolean isAllowed(Principal principal, HttpMethod method) {
+        return Authorizer.authorize(principal, action(method), REGISTRY).isAllowed();
+    }
+
+    private static Action action(HttpMethod method) {
+        return method == HttpMethod.GET ? Action.READ : Action.WRITE;
     }
 
     /// Returns whether the path is in one of the user's namespaces. Paths that address no registry
     /// data are open to all users.
-    static boolean canAccessNamespace(ClientPrincipal principal, EurekaPath path) {
+    static boolean canAccessNamespace(Principal principal, HttpMethod method, EurekaPath path) {
         return switch (path.resource()) {
             case HOME, NONE -> true;
             case APPS,
@@ -34,12 +39,16 @@ final class EurekaAuthorizer {
                     SECURE_VIP,
                     BATCH,
                     ASG ->
-                    principal.canAccess(path.namespace());
+                    Authorizer.authorize(
+                                    principal,
+                                    action(method),
+                                    new Resource(ResourceType.SERVICE, path.namespace(), ""))
+                            .isAllowed();
         };
     }
 
     /// The message reveals only the caller's own namespaces and the requested one.
-    static String namespaceDeniedMessage(ClientPrincipal principal, EurekaPath path) {
+    static String namespaceDeniedMessage(Principal principal, EurekaPath path) {
         return "User '%s' is not authorized for namespace '%s' (allowed: %s). Select the namespace in the service URL: http://host:8761/ns/{namespace}/eureka/"
                 .formatted(
                         principal.displayName(),
@@ -47,11 +56,13 @@ final class EurekaAuthorizer {
                         String.join(", ", principal.namespaces()));
     }
 
-    static String roleDeniedMessage(ClientPrincipal principal) {
+    static String roleDeniedMessage(Principal principal) {
         return "User '%s' has role %s, which %s; registering requires ADMIN, OPERATOR or SERVICE."
                 .formatted(
                         principal.displayName(),
                         principal.role(),
-                        principal.role() == Role.CLIENT ? "allows only messaging" : "is read-only");
+                        Authorizer.isAllowed(principal, Action.READ, REGISTRY)
+                                ? "is read-only"
+                                : "allows only messaging");
     }
 }

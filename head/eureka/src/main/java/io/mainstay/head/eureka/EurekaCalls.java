@@ -1,6 +1,6 @@
 package io.mainstay.head.eureka;
 
-import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.access.api.Principal;
 import io.mainstay.head.web.HttpAuthGate;
 import io.mainstay.head.web.HttpResponses;
 import io.mainstay.head.web.RequestBodyReader;
@@ -66,8 +66,8 @@ final class EurekaCalls implements Handler<HttpServerRequest> {
         }
     }
 
-    private void onAuthenticated(HttpServerRequest request, ClientPrincipal principal) {
-        if (!EurekaAuthorizer.isAllowed(principal.role(), request.method())) {
+    private void onAuthenticated(HttpServerRequest request, Principal principal) {
+        if (!EurekaAuthorizer.isAllowed(principal, request.method())) {
             EurekaResponses.sendError(request, 403, EurekaAuthorizer.roleDeniedMessage(principal));
             return;
         }
@@ -77,7 +77,7 @@ final class EurekaCalls implements Handler<HttpServerRequest> {
             if (parsed.resource() != EurekaPath.Resource.NONE) {
                 request.routed(parsed.resource().route());
             }
-            if (EurekaAuthorizer.canAccessNamespace(principal, parsed)) {
+            if (EurekaAuthorizer.canAccessNamespace(principal, request.method(), parsed)) {
                 dispatch(request, parsed);
             } else {
                 EurekaResponses.sendError(

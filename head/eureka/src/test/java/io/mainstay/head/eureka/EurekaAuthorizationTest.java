@@ -2,11 +2,11 @@ package io.mainstay.head.eureka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Role;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.ClientPrincipal;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,7 +36,7 @@ class EurekaAuthorizationTest {
             return credentials instanceof AuthCredentials.Basic basic
                             && basic.password().equals("pass")
                     ? new AuthResult.Granted(
-                            new ClientPrincipal(basic.user(), Role.valueOf(basic.user())))
+                            new Principal(basic.user(), Role.valueOf(basic.user())))
                     : new AuthResult.Denied();
         }
 

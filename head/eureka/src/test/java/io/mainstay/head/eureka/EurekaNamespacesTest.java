@@ -2,11 +2,11 @@ package io.mainstay.head.eureka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Role;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.platform.sim.SimClock;
 import io.mainstay.registry.api.RegistryView;
 
@@ -47,7 +47,7 @@ class EurekaNamespacesTest {
         @Override
         public AuthResult checkFast(AuthCredentials credentials) {
             return new AuthResult.Granted(
-                    new ClientPrincipal("shop", Role.SERVICE, List.of("team-a", "team-b")));
+                    new Principal("shop", Role.SERVICE, List.of("team-a", "team-b")));
         }
 
         @Override

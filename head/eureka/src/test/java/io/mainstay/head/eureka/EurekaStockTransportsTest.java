@@ -15,11 +15,11 @@ import com.netflix.discovery.shared.transport.EurekaHttpResponse;
 import com.netflix.discovery.shared.transport.TransportClientFactory;
 import com.netflix.discovery.shared.transport.jersey3.Jersey3ApplicationClientFactory;
 
+import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Role;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.ClientPrincipal;
 
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -249,7 +249,7 @@ class EurekaStockTransportsTest {
         @Override
         public AuthResult checkFast(AuthCredentials credentials) {
             return credentials.equals(new AuthCredentials.Basic("ann", "pass"))
-                    ? new AuthResult.Granted(new ClientPrincipal("ann", Role.SERVICE))
+                    ? new AuthResult.Granted(new Principal("ann", Role.SERVICE))
                     : new AuthResult.Denied();
         }
 

@@ -4,10 +4,11 @@ import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.mainstay.access.api.AuditLog;
+import io.mainstay.access.api.Principal;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
@@ -74,6 +75,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
     private @Nullable RegistrySession session;
     private volatile boolean mayRegister;
     private boolean sameCluster;
+    private String userName = "";
     private String clientName = "a client";
 
     /// Guarded by this, because the call accepts neither concurrent messages nor messages after it
@@ -193,6 +195,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
 
     private void requireRegisterPermission() throws FrameRejectedException {
         if (!mayRegister) {
+            AuditLog.denied(userName, "WRITE on service", "read-only access");
             throw new FrameRejectedException(
                     Status.PERMISSION_DENIED,
                     "This user has read-only access; registering requires the role ADMIN, OPERATOR or SERVICE.");
@@ -271,7 +274,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
     /// stream at that time.
     private void onAuthenticated(Hello hello, AuthResult verdict) {
         switch (verdict) {
-            case AuthResult.Granted(ClientPrincipal principal) -> {
+            case AuthResult.Granted(Principal principal) -> {
                 try {
                     openSession(hello, principal);
                     call.request(1);
@@ -294,18 +297,14 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
                         "Too many password checks are pending; try again."));
     }
 
-    private void openSession(Hello hello, ClientPrincipal principal) throws FrameRejectedException {
+    private void openSession(Hello hello, Principal principal) throws FrameRejectedException {
         ValidatedHello validated = ValidatedHello.of(hello);
-        if (!principal.canAccess(validated.namespace())) {
-            throw new FrameRejectedException(
-                    Status.PERMISSION_DENIED,
-                    wrongNamespaceMessage(principal, validated.namespace()));
+        String denial = RegistryStreamAuthorizer.findDenial(principal, validated.namespace());
+        if (denial != null) {
+            throw new FrameRejectedException(Status.PERMISSION_DENIED, denial);
         }
-        if (!RegistryStreamAuthorizer.mayConnect(principal)) {
-            throw new FrameRejectedException(
-                    Status.PERMISSION_DENIED, messagingOnlyMessage(principal));
-        }
-        mayRegister = RegistryStreamAuthorizer.mayRegister(principal);
+        mayRegister = RegistryStreamAuthorizer.mayRegister(principal, validated.namespace());
+        userName = principal.name();
         sameCluster = hello.getClusterId().equals(context.config().clusterId());
         clientName = validated.displayName();
         RegistrySession resumed =
@@ -369,26 +368,13 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
         }
     }
 
-    private static String wrongNamespaceMessage(ClientPrincipal principal, String namespace) {
-        return "User '%s' is not authorized for namespace '%s' (allowed: %s)"
-                .formatted(
-                        principal.displayName(),
-                        namespace,
-                        String.join(", ", principal.namespaces()));
-    }
-
-    private static String messagingOnlyMessage(ClientPrincipal principal) {
-        return "User '%s' has the role %s, which allows messaging only."
-                .formatted(principal.displayName(), principal.role());
-    }
-
     /// Closes the stream if its user has lost access or the permission to register. Called by the
     /// head's ticker.
     void reauthenticate() {
         authorizer.reauthenticateIfChanged(
                 verdict -> {
                     switch (verdict) {
-                        case AuthResult.Granted(ClientPrincipal principal) ->
+                        case AuthResult.Granted(Principal principal) ->
                                 recheckPermissions(principal);
                         case AuthResult.Denied denied ->
                                 close(
@@ -401,18 +387,16 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
                 });
     }
 
-    private void recheckPermissions(ClientPrincipal principal) {
+    private void recheckPermissions(Principal principal) {
         RegistrySession current = session;
         if (current == null) {
             return;
         }
-        boolean mayRegisterNow = RegistryStreamAuthorizer.mayRegister(principal);
-        if (!RegistryStreamAuthorizer.mayConnect(principal)) {
-            close(Status.PERMISSION_DENIED.withDescription(messagingOnlyMessage(principal)));
-        } else if (!principal.canAccess(current.namespace())) {
-            close(
-                    Status.PERMISSION_DENIED.withDescription(
-                            wrongNamespaceMessage(principal, current.namespace())));
+        boolean mayRegisterNow =
+                RegistryStreamAuthorizer.mayRegister(principal, current.namespace());
+        String denial = RegistryStreamAuthorizer.findDenial(principal, current.namespace());
+        if (denial != null) {
+            close(Status.PERMISSION_DENIED.withDescription(denial));
         } else if (mayRegister && !mayRegisterNow) {
             close(
                     Status.PERMISSION_DENIED.withDescription(

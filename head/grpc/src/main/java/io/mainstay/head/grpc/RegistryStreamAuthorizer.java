@@ -1,9 +1,13 @@
 package io.mainstay.head.grpc;
 
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.Authorizer;
+import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.Resource;
+import io.mainstay.access.api.ResourceType;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.base.GuestRule;
 
 import org.jspecify.annotations.Nullable;
@@ -34,19 +38,28 @@ final class RegistryStreamAuthorizer {
         this.credentials = credentials;
     }
 
-    static boolean mayRegister(ClientPrincipal principal) {
-        return switch (principal.role()) {
-            case ADMIN, OPERATOR, SERVICE -> true;
-            case VIEWER, CLIENT -> false;
+    static boolean mayRegister(Principal principal, String namespace) {
+        return Authorizer.isAllowed(principal, Action.WRITE, services(namespace));
+    }
+
+    /// Returns why the user may not open a stream in the namespace, or `null` if it may.
+    static @Nullable String findDenial(Principal principal, String namespace) {
+        return switch (Authorizer.authorize(principal, Action.READ, services(namespace))) {
+            case ALLOWED -> null;
+            case DENIED_BY_ROLE ->
+                    "User '%s' has the role %s, which allows messaging only."
+                            .formatted(principal.displayName(), principal.role());
+            case DENIED_BY_NAMESPACE ->
+                    "User '%s' is not authorized for namespace '%s' (allowed: %s)"
+                            .formatted(
+                                    principal.displayName(),
+                                    namespace,
+                                    String.join(", ", principal.namespaces()));
         };
     }
 
-    /// Returns whether the user's role may use the registry at all.
-    static boolean mayConnect(ClientPrincipal principal) {
-        return switch (principal.role()) {
-            case ADMIN, OPERATOR, SERVICE, VIEWER -> true;
-            case CLIENT -> false;
-        };
+    private static Resource services(String namespace) {
+        return new Resource(ResourceType.SERVICE, namespace, "");
     }
 
     /// @param callback called once, either immediately or on the thread that hashed the password
@@ -55,7 +68,7 @@ final class RegistryStreamAuthorizer {
         long revision = authenticator.revision();
         checking = true;
         if (!authenticator.isRequired()) {
-            complete(new AuthResult.Granted(ClientPrincipal.ANONYMOUS), revision, callback);
+            complete(new AuthResult.Granted(Principal.ANONYMOUS), revision, callback);
         } else if (credentials == null) {
             complete(new AuthResult.Denied(), revision, callback);
         } else {
@@ -70,7 +83,7 @@ final class RegistryStreamAuthorizer {
 
     private void complete(AuthResult result, long revision, Consumer<AuthResult> callback) {
         AuthResult verdict =
-                result instanceof AuthResult.Granted(ClientPrincipal principal)
+                result instanceof AuthResult.Granted(Principal principal)
                                 && !GuestRule.isAllowed(principal.name(), remote)
                         ? new AuthResult.Denied()
                         : result;

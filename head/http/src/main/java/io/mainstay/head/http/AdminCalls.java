@@ -3,8 +3,8 @@ package io.mainstay.head.http;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessLimits;
 import io.mainstay.access.api.AuthPort;
+import io.mainstay.access.api.Principal;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.base.PortAuthenticator;
 import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminJson;
@@ -100,7 +100,7 @@ final class AdminCalls implements Handler<HttpServerRequest> {
         } else if (route == null && console.serve(request)) {
             return;
         } else if (route != null && route.permission() == AdminPermission.OPEN) {
-            authorize(request, ClientPrincipal.ANONYMOUS, false, route, parts);
+            authorize(request, Principal.ANONYMOUS, false, route, parts);
         } else {
             authenticate(request, route, parts);
         }
@@ -117,7 +117,7 @@ final class AdminCalls implements Handler<HttpServerRequest> {
 
     private void authenticate(
             HttpServerRequest request, @Nullable AdminRoute route, List<String> parts) {
-        ClientPrincipal signedIn =
+        Principal signedIn =
                 request.headers().contains("Authorization") ? null : sessions.principal(request);
         if (signedIn != null) {
             authorize(request, signedIn, true, route, parts);
@@ -147,7 +147,7 @@ final class AdminCalls implements Handler<HttpServerRequest> {
 
     private void authorize(
             HttpServerRequest request,
-            ClientPrincipal principal,
+            Principal principal,
             boolean bySession,
             @Nullable AdminRoute route,
             List<String> parts) {
@@ -198,7 +198,7 @@ final class AdminCalls implements Handler<HttpServerRequest> {
     }
 
     private static void invoke(AdminRoute route, AdminRequest request) {
-        ClientPrincipal principal = request.principal();
+        Principal principal = request.principal();
         try {
             if (!route.permission().isNamespaceScoped()
                     || route.permission().appliesIn(principal, request.namespace())) {

@@ -2,9 +2,9 @@ package io.mainstay.head.http;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessLimits;
+import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.UserInfo;
 import io.mainstay.access.api.VerificationResult;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.base.GuestRule;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
@@ -58,7 +58,7 @@ final class ConsoleSessionCalls {
     }
 
     private void show(AdminRequest request) {
-        ClientPrincipal principal = request.principal();
+        Principal principal = request.principal();
         boolean signedIn = sessions.principal(request.http()) != null;
         request.respond(200, toJson(principal, signedIn));
     }
@@ -87,10 +87,10 @@ final class ConsoleSessionCalls {
     private void onPasswordChecked(
             AdminRequest request, String name, VerificationResult verification) {
         switch (verification) {
-            case VerificationResult.Granted(var identity) -> openSession(request, identity.user());
+            case VerificationResult.Granted(var identity) -> openSession(request, identity.name());
             case VerificationResult.Denied denied -> {
                 AdminAuditLog.log(
-                        ClientPrincipal.ANONYMOUS,
+                        Principal.ANONYMOUS,
                         "sign-in as " + name + " from " + request.http().remoteAddress(),
                         "rejected");
                 request.respondError(401, "credentials", "user or password is wrong", "");
@@ -127,7 +127,7 @@ final class ConsoleSessionCalls {
                     AdminPermission.READ.grantedRoles());
         } else {
             sessions.open(request.http(), user);
-            ClientPrincipal principal = new ClientPrincipal(name, user.role(), user.namespaces());
+            Principal principal = new Principal(name, user.role(), user.namespaces());
             AdminAuditLog.log(principal, "sign-in from " + request.http().remoteAddress(), "done");
             request.respond(200, toJson(principal, true));
         }
@@ -138,7 +138,7 @@ final class ConsoleSessionCalls {
         request.respond(200, new SignedOutJson(false));
     }
 
-    private SessionJson toJson(ClientPrincipal principal, boolean signedIn) {
+    private SessionJson toJson(Principal principal, boolean signedIn) {
         return new SessionJson(
                 principal.name(),
                 principal.role(),

@@ -1,8 +1,8 @@
 package io.mainstay.head.http;
 
 import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.UserInfo;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.web.PublicUrl;
 import io.mainstay.platform.Clock;
 import io.vertx.core.http.Cookie;
@@ -44,7 +44,7 @@ final class ConsoleSessionStore {
     }
 
     /// Returns the user identified by the request's cookie, or `null`.
-    @Nullable ClientPrincipal principal(HttpServerRequest request) {
+    @Nullable Principal principal(HttpServerRequest request) {
         Cookie cookie = request.getCookie(cookieName(request));
         Session session = cookie == null ? null : sessions.get(cookie.getValue());
         if (cookie == null || session == null) {
@@ -55,7 +55,7 @@ final class ConsoleSessionStore {
             sessions.remove(cookie.getValue());
             return null;
         }
-        return new ClientPrincipal(current.name(), current.role(), current.namespaces());
+        return new Principal(current.name(), current.role(), current.namespaces());
     }
 
     private static boolean isUnchanged(UserInfo a, UserInfo b) {

@@ -2,6 +2,7 @@ package io.mainstay.head.kafka;
 
 import static java.util.stream.Collectors.joining;
 
+import io.mainstay.access.api.AuditLog;
 import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.KafkaAcl;
 
@@ -24,8 +25,6 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -37,7 +36,6 @@ import java.util.TreeSet;
 /// [KafkaAclAuthorizer] enforces the ACLs.
 record AclCalls(AclStore acls) {
 
-    private static final Logger AUDIT = LoggerFactory.getLogger("audit");
     private static final int MAX_CHARACTERS = 1_024;
     private static final int MAX_AUDITED_ACLS = 10;
     private static final Set<Byte> RESOURCES =
@@ -83,7 +81,6 @@ record AclCalls(AclStore acls) {
                         });
     }
 
-    /// Writes the audit log line. Replaces control characters, so that a name cannot forge a line.
     private static void audit(
             KafkaCall call, String action, Collection<KafkaAcl> acls, String problem) {
         String names =
@@ -91,12 +88,9 @@ record AclCalls(AclStore acls) {
                         .limit(MAX_AUDITED_ACLS)
                         .map(KafkaAcl::toString)
                         .collect(joining(", "));
-        AUDIT.info(
-                "{} {} ACLs ({}) by {}: {}",
-                action,
-                acls.size(),
-                names.replaceAll("[\\p{Cntrl}\\p{Cf}\\u2028\\u2029]", "?"),
+        AuditLog.log(
                 call.context().principal().getName(),
+                "%s %d ACLs (%s)".formatted(action, acls.size(), names),
                 problem.isEmpty() ? "done" : "not done");
     }
 

@@ -1,10 +1,10 @@
 package io.mainstay.head.kafka;
 
+import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Role;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.ClientPrincipal;
 
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 /// ACLs apply to it and it cannot change users, ACLs or quotas.
 final class AnonymousAuthenticator implements Authenticator {
 
-    private static final ClientPrincipal ANONYMOUS =
-            new ClientPrincipal(KafkaPrincipal.ANONYMOUS.getName(), Role.SERVICE);
+    private static final Principal ANONYMOUS =
+            new Principal(KafkaPrincipal.ANONYMOUS.getName(), Role.SERVICE);
 
     @Override
     public boolean isRequired() {
@@ -23,7 +23,7 @@ final class AnonymousAuthenticator implements Authenticator {
     }
 
     @Override
-    public ClientPrincipal refresh(ClientPrincipal principal) {
+    public Principal refresh(Principal principal) {
         return ANONYMOUS;
     }
 

@@ -1,16 +1,19 @@
 package io.mainstay.head.kafka;
 
+import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.ProducerTransactions;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
 
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /// Handles FindCoordinator for groups and transactions, and forwards all group requests to the
@@ -74,18 +77,32 @@ record GroupCalls(
 
     /// Handles every group request other than FindCoordinator.
     void forwardToCoordinator(KafkaCall call) {
-        groups.handle(call.context(), call.request(), call.version())
-                .whenComplete(
-                        (response, failure) -> {
-                            if (failure == null) {
-                                call.respond(response);
-                            } else {
-                                call.reject(
-                                        failure instanceof CompletionException wrapped
-                                                        && wrapped.getCause() != null
-                                                ? wrapped.getCause()
-                                                : failure);
-                            }
-                        });
+        respond(call, groups.handle(call.context(), call.request(), call.version()));
+    }
+
+    /// A subscription by pattern matches only the topics that the member may describe.
+    void consumerGroupHeartbeat(KafkaCall call, KafkaPermissions permissions) {
+        respond(
+                call,
+                groups.handle(
+                        call.context(),
+                        call.request(),
+                        call.version(),
+                        topic -> permissions.allows(KafkaAcl.DESCRIBE, KafkaAcl.TOPIC, topic)));
+    }
+
+    private static void respond(KafkaCall call, CompletableFuture<? extends ApiMessage> result) {
+        result.whenComplete(
+                (response, failure) -> {
+                    if (failure == null) {
+                        call.respond(response);
+                    } else {
+                        call.reject(
+                                failure instanceof CompletionException wrapped
+                                                && wrapped.getCause() != null
+                                        ? wrapped.getCause()
+                                        : failure);
+                    }
+                });
     }
 }

@@ -1,18 +1,24 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.access.api.Role;
-import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.AuditLog;
+import io.mainstay.access.api.Authorizer;
+import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.Resource;
+import io.mainstay.access.api.ResourceType;
 import io.mainstay.topics.api.AclSet;
 import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.TopicStore;
 
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
@@ -40,11 +46,16 @@ record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
     ///
     /// @param handler receives the allowed part of the request
     void authorize(
-            KafkaCall call, ClientPrincipal user, BiConsumer<KafkaCall, KafkaPermissions> handler) {
+            KafkaCall call, Principal user, BiConsumer<KafkaCall, KafkaPermissions> handler) {
         AclSet acls = store.current();
         String host = acls.isEmpty() ? "" : call.context().clientAddress().getHostAddress();
         KafkaPermissions permissions = new KafkaPermissions(user, acls, host);
-        if (acls.isEmpty() || user.role() == Role.ADMIN) {
+        if (call.request().data() instanceof OffsetCommitRequestData commit
+                && !mayCommit(permissions, commit)) {
+            call.reject(Errors.GROUP_AUTHORIZATION_FAILED.exception());
+            return;
+        }
+        if (permissions.isExemptFromAcls()) {
             handler.accept(call, permissions);
             return;
         }
@@ -67,11 +78,41 @@ record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
         }
     }
 
+    /// A member of a group commits as part of consuming. A commit from outside the group overwrites
+    /// the offsets of its consumers, so it is a write, unless an ACL allows it to this user.
+    private static boolean mayCommit(KafkaPermissions permissions, OffsetCommitRequestData commit) {
+        return commit.generationIdOrMemberEpoch() >= 0
+                || permissions.isAllowedByName(KafkaAcl.READ, KafkaAcl.GROUP, commit.groupId())
+                || Authorizer.authorize(
+                                permissions.user(),
+                                Action.WRITE,
+                                Resource.inDefault(ResourceType.CONSUMER_GROUP, commit.groupId()))
+                        .isAllowed();
+    }
+
     /// A request with its sender's permissions.
     private record Requester(KafkaPermissions permissions, KafkaCall call) {
 
         boolean isAllowed(byte operation, byte resource, String name) {
             return permissions.allows(operation, resource, name);
+        }
+
+        /// Like [#isAllowed], but writes a denial to the audit log.
+        boolean authorize(byte operation, byte resource, String name) {
+            if (isAllowed(operation, resource, name)) {
+                return true;
+            }
+            String type =
+                    switch (resource) {
+                        case KafkaAcl.GROUP -> "consumer group";
+                        case KafkaAcl.TRANSACTIONAL_ID -> "transactional id";
+                        default -> "topic";
+                    };
+            AuditLog.denied(
+                    permissions.user().name(),
+                    "%s on %s '%s'".formatted(AclOperation.fromCode(operation), type, name),
+                    "not allowed by the ACLs");
+            return false;
         }
     }
 
@@ -94,7 +135,7 @@ record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
             return Errors.CLUSTER_AUTHORIZATION_FAILED.exception();
         }
         for (AclRequirements.Requirement need : needs) {
-            if (!requester.isAllowed(need.operation(), need.resource(), need.name())) {
+            if (!requester.authorize(need.operation(), need.resource(), need.name())) {
                 return switch (need.resource()) {
                     case KafkaAcl.GROUP -> Errors.GROUP_AUTHORIZATION_FAILED.exception();
                     case KafkaAcl.TRANSACTIONAL_ID ->
@@ -148,7 +189,7 @@ record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
             Requester requester, ProduceRequestData request, Consumer<KafkaCall> next) {
         String transactionalId = request.transactionalId();
         if (transactionalId != null
-                && !requester.isAllowed(
+                && !requester.authorize(
                         KafkaAcl.WRITE, KafkaAcl.TRANSACTIONAL_ID, transactionalId)) {
             requester.call().reject(Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.exception());
             return;
@@ -156,7 +197,7 @@ record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
         List<TopicProduceResponse> denied = new ArrayList<>();
         for (TopicProduceData topic : List.copyOf(request.topicData())) {
             String name = AclRequirements.topicName(logs.topics(), topic.name(), topic.topicId());
-            if (name != null && !requester.isAllowed(KafkaAcl.WRITE, KafkaAcl.TOPIC, name)) {
+            if (name != null && !requester.authorize(KafkaAcl.WRITE, KafkaAcl.TOPIC, name)) {
                 request.topicData().remove(topic);
                 denied.add(deniedResponse(topic));
             }

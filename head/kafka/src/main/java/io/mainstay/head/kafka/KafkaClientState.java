@@ -1,6 +1,6 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.access.api.Principal;
 
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +17,7 @@ final class KafkaClientState {
     private final String host;
     private final int port;
     private final SocketAddress remote;
-    private @Nullable ClientPrincipal principal;
+    private @Nullable Principal principal;
     private @Nullable Runnable cancelPending;
     private final Map<ShareSession.Key, ShareSession> shareSessions = new HashMap<>();
     private @Nullable FetchSession fetchSession;
@@ -45,11 +45,11 @@ final class KafkaClientState {
     }
 
     /// Returns the principal, or `null` if the client is not authenticated yet.
-    @Nullable ClientPrincipal principal() {
+    @Nullable Principal principal() {
         return principal;
     }
 
-    void setPrincipal(ClientPrincipal authenticated) {
+    void setPrincipal(Principal authenticated) {
         principal = authenticated;
     }
 

@@ -1,8 +1,8 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.Principal;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.kafka.RequestMemory.Reservation;
 import io.mainstay.head.tcp.TcpConnection;
 import io.netty.buffer.ByteBuf;
@@ -325,20 +325,20 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
             sasl.handle(call);
             return;
         }
-        ClientPrincipal user = roleAuthorizer.currentUser(caller());
+        Principal user = roleAuthorizer.currentUser(caller());
         if (user == null && key != ApiKeys.API_VERSIONS) {
             throw new IOException("%s request before authentication".formatted(key.name));
         }
         if (user != null
                 && key != ApiKeys.API_VERSIONS
-                && !KafkaRoleAuthorizer.isAllowed(user, key)) {
+                && !KafkaRoleAuthorizer.authorize(user, key)) {
             call.reject(Errors.CLUSTER_AUTHORIZATION_FAILED.exception());
             return;
         }
         if (request.data() instanceof FetchRequestData fetch) {
             throttle.capFetchSize(requestContext, fetch);
         }
-        dispatcher.dispatch(call, user == null ? ClientPrincipal.ANONYMOUS : user);
+        dispatcher.dispatch(call, user == null ? Principal.ANONYMOUS : user);
     }
 
     private KafkaClientState caller() {
@@ -351,7 +351,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
 
     private RequestContext requestContext(ChannelHandlerContext context, RequestHeader header) {
         InetSocketAddress remote = (InetSocketAddress) caller().remote();
-        ClientPrincipal known = caller().principal();
+        Principal known = caller().principal();
         String name = known == null ? "" : known.name();
         return new RequestContext(
                 header,

@@ -40,7 +40,6 @@ final class KafkaHandlerRegistry {
                     ApiKeys.TXN_OFFSET_COMMIT,
                     ApiKeys.LIST_GROUPS,
                     ApiKeys.DELETE_GROUPS,
-                    ApiKeys.CONSUMER_GROUP_HEARTBEAT,
                     ApiKeys.SHARE_GROUP_HEARTBEAT,
                     ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
                     ApiKeys.DELETE_SHARE_GROUP_OFFSETS);
@@ -130,6 +129,8 @@ final class KafkaHandlerRegistry {
         handlers.put(ApiKeys.DESCRIBE_CLIENT_QUOTAS, quotaCalls::describe);
         handlers.put(ApiKeys.FIND_COORDINATOR, groups::findCoordinator);
         GROUP_COORDINATOR_KEYS.forEach(key -> handlers.put(key, groups::forwardToCoordinator));
+        permissionAwareHandlers.put(
+                ApiKeys.CONSUMER_GROUP_HEARTBEAT, groups::consumerGroupHeartbeat);
         GROUP_DESCRIBE_KEYS.forEach(
                 key ->
                         permissionAwareHandlers.put(

@@ -1,7 +1,8 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.access.api.Role;
-import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.Authorizer;
+import io.mainstay.access.api.Principal;
 import io.mainstay.topics.api.AclSet;
 import io.mainstay.topics.api.KafkaAcl;
 
@@ -14,7 +15,7 @@ import java.util.function.Predicate;
 /// Decides what the sender of a request may do, by role and by ACLs.
 ///
 /// @param host the client's address
-record KafkaPermissions(ClientPrincipal user, AclSet acls, String host) {
+record KafkaPermissions(Principal user, AclSet acls, String host) {
 
     /// Maps each operation on a resource type to a request that the user's role must allow.
     private static final Map<AclOperation, ApiKeys> ON_TOPICS =
@@ -48,13 +49,24 @@ record KafkaPermissions(ClientPrincipal user, AclSet acls, String host) {
 
     /// Whether ACLs allow an operation. They do not apply to an admin.
     boolean allows(byte operation, byte resource, String name) {
-        return user.role() == Role.ADMIN
+        return isExemptFromAcls()
                 || acls.isAllowed("User:" + user.name(), host, operation, resource, name);
+    }
+
+    /// Whether an ACL that names this user, not `User:*`, allows an operation.
+    boolean isAllowedByName(byte operation, byte resource, String name) {
+        return acls.isAllowedByName("User:" + user.name(), operation, resource, name);
+    }
+
+    boolean isExemptFromAcls() {
+        return acls.isEmpty()
+                || Authorizer.isAllowed(user, Action.BYPASS_ACLS, KafkaRoleAuthorizer.TOPICS);
     }
 
     /// Whether the user's role allows a request.
     boolean allows(ApiKeys request) {
-        return KafkaRoleAuthorizer.isAllowed(user, request);
+        return Authorizer.isAllowed(
+                user, KafkaRoleAuthorizer.action(request), KafkaRoleAuthorizer.TOPICS);
     }
 
     /// Returns the authorized operations on a topic, as the protocol's bit field.

@@ -1,7 +1,7 @@
 package io.mainstay.head.kafka;
 
+import io.mainstay.access.api.Principal;
 import io.mainstay.common.NodeServices;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.platform.Platform;
 import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.ProducerTransactions;
@@ -87,7 +87,7 @@ final class KafkaRequestDispatcher {
     }
 
     /// @param user the sender, whose role has already been checked
-    void dispatch(KafkaCall call, ClientPrincipal user) {
+    void dispatch(KafkaCall call, Principal user) {
         ApiKeys key = call.context().header.apiKey();
         BiConsumer<KafkaCall, KafkaPermissions> handler = handlers.find(key);
         if (handler == null) {

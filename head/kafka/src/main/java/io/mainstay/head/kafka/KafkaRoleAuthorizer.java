@@ -1,21 +1,25 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.access.api.Role;
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.Authorizer;
+import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.Resource;
+import io.mainstay.access.api.ResourceType;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.ClientPrincipal;
 
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
+import java.util.EnumSet;
 import java.util.Set;
 
-/// Authorizes requests by the user's role. Checked for each request, so that a role change takes
-/// effect at once. Confined to the event loop.
+/// Maps requests to actions of the [Authorizer]. Checked for each request, so that a role change
+/// takes effect at once. Confined to the event loop.
 final class KafkaRoleAuthorizer {
 
     /// Requests that change nothing except a group's consumed position.
-    private static final Set<ApiKeys> VIEWER_KEYS =
-            Set.of(
+    private static final Set<ApiKeys> READ_KEYS =
+            EnumSet.of(
                     ApiKeys.METADATA,
                     ApiKeys.DESCRIBE_CLUSTER,
                     ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
@@ -47,18 +51,18 @@ final class KafkaRoleAuthorizer {
                     ApiKeys.LIST_PARTITION_REASSIGNMENTS);
 
     /// Requests that abort other clients' transactions, or move leaders or replicas.
-    private static final Set<ApiKeys> OPERATOR_KEYS =
-            Set.of(
+    private static final Set<ApiKeys> OPERATE_KEYS =
+            EnumSet.of(
                     ApiKeys.WRITE_TXN_MARKERS,
                     ApiKeys.ELECT_LEADERS,
                     ApiKeys.ALTER_PARTITION_REASSIGNMENTS);
 
-    /// The namespace of all topics, as of transactions.
-    private static final String NAMESPACE = "default";
+    /// Stands for topics, groups and transactional ids, which share one namespace.
+    static final Resource TOPICS = Resource.inDefault(ResourceType.TOPIC, "");
 
     /// Only an admin may view or change users and their permissions, as in every other protocol.
-    private static final Set<ApiKeys> ADMIN_KEYS =
-            Set.of(
+    private static final Set<ApiKeys> ADMINISTER_KEYS =
+            EnumSet.of(
                     ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
                     ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
                     ApiKeys.CREATE_ACLS,
@@ -69,8 +73,8 @@ final class KafkaRoleAuthorizer {
 
     private final Authenticator authenticator;
     private long revision = -1;
-    private @Nullable ClientPrincipal lastPrincipal;
-    private @Nullable ClientPrincipal user;
+    private @Nullable Principal lastPrincipal;
+    private @Nullable Principal user;
 
     KafkaRoleAuthorizer(Authenticator authenticator) {
         this.authenticator = authenticator;
@@ -78,11 +82,11 @@ final class KafkaRoleAuthorizer {
 
     /// Returns the caller's current principal, or `null` if the caller is unauthenticated or no
     /// longer valid.
-    @Nullable ClientPrincipal currentUser(KafkaClientState caller) {
+    @Nullable Principal currentUser(KafkaClientState caller) {
         long currentRevision = authenticator.revision();
-        ClientPrincipal authenticated = caller.principal();
+        Principal authenticated = caller.principal();
         if (authenticated == null && !authenticator.isRequired()) {
-            authenticated = ClientPrincipal.ANONYMOUS;
+            authenticated = Principal.ANONYMOUS;
             caller.setPrincipal(authenticated);
         }
         if (currentRevision != revision || authenticated != lastPrincipal) {
@@ -93,31 +97,31 @@ final class KafkaRoleAuthorizer {
         return user;
     }
 
-    static boolean isAllowed(ClientPrincipal user, ApiKeys key) {
-        if (!user.canAccess(NAMESPACE)) {
-            return false;
+    static Action action(ApiKeys key) {
+        if (READ_KEYS.contains(key)) {
+            return Action.READ;
         }
-        if (ADMIN_KEYS.contains(key)) {
-            return user.role() == Role.ADMIN;
+        if (OPERATE_KEYS.contains(key)) {
+            return Action.OPERATE;
         }
-        return switch (user.role()) {
-            case ADMIN, OPERATOR -> true;
-            case SERVICE -> !OPERATOR_KEYS.contains(key);
-            case VIEWER -> VIEWER_KEYS.contains(key);
-            case CLIENT -> false;
-        };
+        return ADMINISTER_KEYS.contains(key) ? Action.ADMINISTER : Action.WRITE;
+    }
+
+    /// Decides on a request, and writes a denial to the audit log.
+    static boolean authorize(Principal user, ApiKeys key) {
+        return Authorizer.authorize(user, action(key), TOPICS).isAllowed();
     }
 
     /// Whether the user may use the Kafka listeners at all.
-    static boolean canAuthenticate(ClientPrincipal user) {
-        return user.role() != Role.CLIENT && user.canAccess(NAMESPACE);
+    static boolean canAuthenticate(Principal user) {
+        return Authorizer.isAllowed(user, Action.READ, TOPICS);
     }
 
     /// Returns the reason why the user may not.
-    static String rejectionReason(ClientPrincipal user) {
-        return user.canAccess(NAMESPACE)
+    static String rejectionReason(Principal user) {
+        return user.canAccess(TOPICS.namespace())
                 ? "This user is not authorized to use topics"
                 : "User %s is restricted to %s, but topics are in namespace '%s'"
-                        .formatted(user.displayName(), user.namespaces(), NAMESPACE);
+                        .formatted(user.displayName(), user.namespaces(), TOPICS.namespace());
     }
 }

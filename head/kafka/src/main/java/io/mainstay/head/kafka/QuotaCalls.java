@@ -1,5 +1,6 @@
 package io.mainstay.head.kafka;
 
+import io.mainstay.access.api.AuditLog;
 import io.mainstay.topics.api.QuotaEntity;
 import io.mainstay.topics.api.QuotaKind;
 import io.mainstay.topics.api.QuotaStore;
@@ -17,8 +18,6 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.requests.DescribeClientQuotasRequest;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -29,7 +28,6 @@ import java.util.Set;
 /// `kafka-configs.sh`. Both require the admin role. [QuotaThrottle] enforces the quotas.
 record QuotaCalls(QuotaStore quotas) {
 
-    private static final Logger AUDIT = LoggerFactory.getLogger("audit");
     private static final int MAX_CHARACTERS = 1_024;
 
     void alter(KafkaCall call) {
@@ -55,10 +53,9 @@ record QuotaCalls(QuotaStore quotas) {
         quotas.change(changes)
                 .thenAccept(
                         problem -> {
-                            AUDIT.info(
-                                    "Changing {} quotas by {}: {}",
-                                    changes.size(),
+                            AuditLog.log(
                                     call.context().principal().getName(),
+                                    "Changing " + changes.size() + " quotas",
                                     problem.isEmpty() ? "done" : "not done");
                             if (!problem.isEmpty()) {
                                 entries.stream()

@@ -1,11 +1,12 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.access.api.AccessControl;
-import io.mainstay.access.api.Role;
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.Authorizer;
+import io.mainstay.access.api.Principal;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.base.GuestRule;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -114,8 +115,7 @@ final class SaslHandler {
                                         () -> {
                                             if (verdict
                                                             instanceof
-                                                            AuthResult.Granted(
-                                                                    ClientPrincipal principal)
+                                                            AuthResult.Granted(Principal principal)
                                                     && isAdmitted(principal, call.caller())) {
                                                 call.caller().setPrincipal(principal);
                                                 call.respond(new SaslAuthenticateResponseData());
@@ -130,11 +130,11 @@ final class SaslHandler {
 
     private void authenticateScram(KafkaCall call, ScramExchange exchange, byte[] token) {
         byte[] challenge = exchange.evaluate(token);
-        String name = challenge == null ? null : exchange.authenticatedUser();
-        ClientPrincipal principal =
-                name == null ? null : authenticator.refresh(new ClientPrincipal(name, Role.CLIENT));
+        Principal user = challenge == null ? null : exchange.authenticatedUser();
+        Principal principal = user == null ? null : authenticator.refresh(user);
         if (challenge == null
-                || (name != null && (principal == null || !isAdmitted(principal, call.caller())))) {
+                || (exchange.isComplete()
+                        && (principal == null || !isAdmitted(principal, call.caller())))) {
             call.respond(
                     errorResponse(
                             Errors.SASL_AUTHENTICATION_FAILED,
@@ -168,8 +168,7 @@ final class SaslHandler {
                                         () -> {
                                             if (verdict
                                                             instanceof
-                                                            AuthResult.Granted(
-                                                                    ClientPrincipal principal)
+                                                            AuthResult.Granted(Principal principal)
                                                     && isAdmitted(principal, caller)) {
                                                 caller.setPrincipal(principal);
                                                 context.writeAndFlush(
@@ -188,11 +187,11 @@ final class SaslHandler {
             byte[] token,
             KafkaClientState caller) {
         byte[] challenge = exchange.evaluate(token);
-        String name = challenge == null ? null : exchange.authenticatedUser();
-        ClientPrincipal principal =
-                name == null ? null : authenticator.refresh(new ClientPrincipal(name, Role.CLIENT));
+        Principal user = challenge == null ? null : exchange.authenticatedUser();
+        Principal principal = user == null ? null : authenticator.refresh(user);
         if (challenge == null
-                || (name != null && (principal == null || !isAdmitted(principal, caller)))) {
+                || (exchange.isComplete()
+                        && (principal == null || !isAdmitted(principal, caller)))) {
             context.close();
             return false;
         }
@@ -206,8 +205,8 @@ final class SaslHandler {
         return principal == null;
     }
 
-    private static boolean isAdmitted(ClientPrincipal principal, KafkaClientState caller) {
-        return KafkaRoleAuthorizer.canAuthenticate(principal)
+    private static boolean isAdmitted(Principal principal, KafkaClientState caller) {
+        return Authorizer.authorize(principal, Action.READ, KafkaRoleAuthorizer.TOPICS).isAllowed()
                 && GuestRule.isAllowed(principal.name(), caller.remote());
     }
 
@@ -221,7 +220,7 @@ final class SaslHandler {
     static String errorMessage(AuthResult verdict) {
         return switch (verdict) {
             case AuthResult.Unavailable _ -> "Credentials cannot be verified right now; try again";
-            case AuthResult.Granted(ClientPrincipal principal) ->
+            case AuthResult.Granted(Principal principal) ->
                     KafkaRoleAuthorizer.canAuthenticate(principal)
                             ? "User 'guest' can connect only from the node's own machine"
                             : KafkaRoleAuthorizer.rejectionReason(principal);

@@ -1,7 +1,9 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.ScramSecret;
+import io.mainstay.access.api.UserInfo;
 
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.security.scram.ScramCredential;
@@ -25,6 +27,9 @@ final class ScramExchange {
     private final AccessControl access;
     private final ScramSaslServer server;
 
+    /// The user as of the first message, so that a later user of that name does not take its place.
+    private @Nullable Principal claimed;
+
     /// @param name one of [ScramMechanism#mechanismNames]
     ScramExchange(String name, AccessControl access) {
         this.mechanism = ScramMechanism.forMechanismName(name);
@@ -42,6 +47,7 @@ final class ScramExchange {
         for (Callback callback : callbacks) {
             if (callback instanceof NameCallback name) {
                 user = name.getDefaultName();
+                claimed = access.user(user).map(UserInfo::principal).orElse(null);
             } else if (callback instanceof ScramCredentialCallback credentialCallback) {
                 for (ScramSecret secret : access.scramSecrets(user)) {
                     if (secret.mechanism().equals(mechanism.mechanismName())) {
@@ -67,7 +73,11 @@ final class ScramExchange {
     }
 
     /// Returns the authenticated user, or `null` if the exchange is not complete.
-    @Nullable String authenticatedUser() {
-        return server.isComplete() ? server.getAuthorizationID() : null;
+    @Nullable Principal authenticatedUser() {
+        return server.isComplete() ? claimed : null;
+    }
+
+    boolean isComplete() {
+        return server.isComplete();
     }
 }

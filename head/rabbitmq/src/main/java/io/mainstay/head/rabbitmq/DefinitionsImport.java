@@ -1,6 +1,7 @@
 package io.mainstay.head.rabbitmq;
 
 import io.mainstay.access.api.AccessOutcome;
+import io.mainstay.access.api.AuditLog;
 import io.mainstay.access.api.UserSecret;
 import io.mainstay.access.api.UserTags;
 import io.mainstay.messaging.api.ExchangeView;
@@ -82,10 +83,10 @@ final class DefinitionsImport {
 
         void log() {
             for (String note : notes) {
-                LOG.warn("Definitions: {}", RabbitAuditLog.sanitize(note));
+                LOG.warn("Definitions: {}", AuditLog.sanitize(note));
             }
             for (String failure : failures) {
-                LOG.warn("Definitions: rejected: {}", RabbitAuditLog.sanitize(failure));
+                LOG.warn("Definitions: rejected: {}", AuditLog.sanitize(failure));
             }
         }
 
@@ -455,8 +456,8 @@ final class DefinitionsImport {
         return all.thenApply(
                 ignored -> {
                     Result result = new Result(items, List.copyOf(notes), List.copyOf(failures));
-                    RabbitAuditLog.log(
-                            caller,
+                    AuditLog.log(
+                            caller.name(),
                             "import of %d definitions, %d rejected, %d skipped"
                                     .formatted(items, failures.size(), notes.size()),
                             "done");

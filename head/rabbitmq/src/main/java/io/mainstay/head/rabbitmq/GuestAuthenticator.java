@@ -1,11 +1,11 @@
 package io.mainstay.head.rabbitmq;
 
 import io.mainstay.access.api.AccessLimits;
+import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Role;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.ClientPrincipal;
 
 import java.util.function.Consumer;
 
@@ -43,7 +43,7 @@ record GuestAuthenticator(Authenticator users) implements Authenticator {
 
     private static AuthResult verifyGuest(AuthCredentials credentials) {
         return credentials.equals(GUEST)
-                ? new AuthResult.Granted(new ClientPrincipal(AccessLimits.GUEST, Role.ADMIN))
+                ? new AuthResult.Granted(new Principal(AccessLimits.GUEST, Role.ADMIN))
                 : new AuthResult.Denied();
     }
 }

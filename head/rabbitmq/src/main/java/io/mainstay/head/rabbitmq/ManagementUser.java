@@ -1,5 +1,6 @@
 package io.mainstay.head.rabbitmq;
 
+import io.mainstay.access.api.AuditLog;
 import io.mainstay.access.api.UserTags;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TopologyView.Operation;
@@ -48,6 +49,10 @@ record ManagementUser(String name, List<String> tags) {
             throws ManagementApiException {
         String resourceName = resource.isEmpty() ? DEFAULT_EXCHANGE : resource;
         if (!isAdministrator() && !view.isPermitted(name, vhost, operation, resourceName)) {
+            AuditLog.denied(
+                    name,
+                    "%s on '%s' in vhost '%s'".formatted(operation, resourceName, vhost),
+                    "no permission");
             throw ManagementApiException.notAuthorised(
                     "ACCESS_REFUSED - %s access to '%s' in vhost '%s' refused for user '%s'"
                             .formatted(
@@ -67,6 +72,11 @@ record ManagementUser(String name, List<String> tags) {
             TopologyView view, String vhost, String exchange, Operation operation, String key)
             throws ManagementApiException {
         if (!isAdministrator() && !view.isTopicPermitted(name, vhost, exchange, operation, key)) {
+            AuditLog.denied(
+                    name,
+                    "%s on topic '%s' in exchange '%s' in vhost '%s'"
+                            .formatted(operation, key, exchange, vhost),
+                    "no permission");
             throw ManagementApiException.notAuthorised(
                     "ACCESS_REFUSED - access to topic '%s' in exchange '%s' in vhost '%s' refused for user '%s'"
                             .formatted(key, exchange, vhost, name));

@@ -1,8 +1,9 @@
 package io.mainstay.head.rabbitmq;
 
+import io.mainstay.access.api.AuditLog;
+import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.UserTags;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.web.HostHeaderCheck;
 import io.mainstay.head.web.HttpAuthGate;
 import io.mainstay.head.web.PathSegments;
@@ -87,13 +88,9 @@ final class RabbitCalls implements Handler<HttpServerRequest> {
         }
     }
 
-    private ManagementUser toManagementUser(ClientPrincipal principal) {
-        List<String> tags =
-                services.access()
-                        .user(principal.name())
-                        .map(user -> UserTags.of(user.role(), user.tags()))
-                        .orElseGet(() -> UserTags.of(principal.role()));
-        return new ManagementUser(principal.name(), tags);
+    private static ManagementUser toManagementUser(Principal principal) {
+        return new ManagementUser(
+                principal.name(), UserTags.of(principal.role(), principal.tags()));
     }
 
     private static void challenge(HttpServerRequest request, int status, String message) {
@@ -134,6 +131,10 @@ final class RabbitCalls implements Handler<HttpServerRequest> {
             ManagementRoute route, ManagementUser caller, Map<String, String> pathParams)
             throws ManagementApiException {
         if (!route.requiredTag().isMetBy(caller)) {
+            AuditLog.denied(
+                    caller.name(),
+                    route.method() + " " + route.path(),
+                    "needs the tag " + route.requiredTag());
             throw ManagementApiException.notAuthorised(route.requiredTag().denialMessage(caller));
         }
         String vhost = pathParams.get(ManagementRoute.VHOST);
@@ -147,6 +148,7 @@ final class RabbitCalls implements Handler<HttpServerRequest> {
         if (!(route.isRead()
                 ? caller.canViewVhost(view, vhost)
                 : caller.canModifyVhost(view, vhost))) {
+            AuditLog.denied(caller.name(), "access to vhost '" + vhost + "'", "no permission");
             throw ManagementApiException.notAuthorised(
                     "User not authorised to access virtual host");
         }

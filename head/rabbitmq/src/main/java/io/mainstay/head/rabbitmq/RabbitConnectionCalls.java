@@ -1,5 +1,6 @@
 package io.mainstay.head.rabbitmq;
 
+import io.mainstay.access.api.AuditLog;
 import io.mainstay.messaging.api.ClientConnections.ChannelInfo;
 import io.mainstay.messaging.api.ClientConnections.ClientConnection;
 import io.mainstay.messaging.api.ClientConnections.ConnectionInfo;
@@ -176,8 +177,8 @@ final class RabbitConnectionCalls {
         }
         String given = request.http().getHeader("X-Reason");
         String reason = given == null || given.isBlank() ? DEFAULT_REASON : given;
-        RabbitAuditLog.log(
-                request.caller(), "closing connection " + connection.info().name(), reason);
+        AuditLog.log(
+                request.caller().name(), "closing connection " + connection.info().name(), reason);
         connection.close(
                 reason.length() <= MAX_REASON_LENGTH
                         ? reason

@@ -54,6 +54,8 @@ public final class RabbitHeadFactory implements HeadFactory {
     public void prepare(HeadContext context) {
         RabbitHeadConfig config = config(context);
         context.services().register(RabbitHeadConfig.class, config);
+        LegacyManagementUsers.watch(
+                context.services().get(AccessControl.class), context.platform());
         context.services()
                 .register(
                         BrokerDefinitions.class,

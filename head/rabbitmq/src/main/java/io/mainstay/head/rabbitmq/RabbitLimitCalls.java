@@ -1,5 +1,6 @@
 package io.mainstay.head.rabbitmq;
 
+import io.mainstay.access.api.AuditLog;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.UserLimit;
 import io.mainstay.messaging.api.VhostLimit;
@@ -167,7 +168,7 @@ final class RabbitLimitCalls {
         request.changeTopology(
                 change,
                 done -> {
-                    RabbitAuditLog.log(request.caller(), action, "done");
+                    AuditLog.log(request.caller().name(), action, "done");
                     request.respondEmpty(204);
                 });
     }

@@ -1,5 +1,8 @@
 package io.mainstay.head.rabbitmq;
 
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.Authorizer;
+import io.mainstay.access.api.Resource;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
@@ -56,13 +59,15 @@ public final class RabbitMetricsHead implements Head {
                         gate.authenticate(
                                 request,
                                 principal -> {
-                                    switch (principal.role()) {
-                                        case ADMIN, OPERATOR, VIEWER -> respond(request, metrics);
-                                        case SERVICE, CLIENT ->
-                                                HttpResponses.reject(
-                                                        request,
-                                                        403,
-                                                        "Reading metrics requires the role ADMIN, OPERATOR or VIEWER.");
+                                    if (Authorizer.authorize(
+                                                    principal, Action.MONITOR, Resource.CLUSTER)
+                                            .isAllowed()) {
+                                        respond(request, metrics);
+                                    } else {
+                                        HttpResponses.reject(
+                                                request,
+                                                403,
+                                                "Reading metrics requires the role ADMIN, OPERATOR or VIEWER.");
                                     }
                                 });
                     }

@@ -1,6 +1,7 @@
 package io.mainstay.head.rabbitmq;
 
 import io.mainstay.access.api.AccessLimits;
+import io.mainstay.access.api.AuditLog;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TopologyView.PermissionView;
@@ -118,8 +119,8 @@ final class RabbitPermissionCalls {
                                     parsePattern(body, "write"),
                                     parsePattern(body, "read")),
                             done -> {
-                                RabbitAuditLog.log(
-                                        request.caller(),
+                                AuditLog.log(
+                                        request.caller().name(),
                                         "permissions of " + user + " in " + vhost,
                                         "done");
                                 request.respondEmpty(isNew ? 201 : 204);
@@ -161,8 +162,8 @@ final class RabbitPermissionCalls {
         request.changeTopology(
                 new TopologyChange.DeletePermission(permission.user(), permission.vhost()),
                 done -> {
-                    RabbitAuditLog.log(
-                            request.caller(),
+                    AuditLog.log(
+                            request.caller().name(),
                             "removal of permissions of "
                                     + permission.user()
                                     + " in "
@@ -215,8 +216,8 @@ final class RabbitPermissionCalls {
                                     parsePattern(body, "write"),
                                     parsePattern(body, "read")),
                             done -> {
-                                RabbitAuditLog.log(
-                                        request.caller(),
+                                AuditLog.log(
+                                        request.caller().name(),
                                         describeTopicPermission(request, exchange),
                                         "done");
                                 request.respondEmpty(isNew ? 201 : 204);
@@ -232,8 +233,8 @@ final class RabbitPermissionCalls {
                         request.pathParam(ManagementRoute.VHOST),
                         exchange),
                 done -> {
-                    RabbitAuditLog.log(
-                            request.caller(),
+                    AuditLog.log(
+                            request.caller().name(),
                             "removal of " + describeTopicPermission(request, exchange),
                             "done");
                     request.respondEmpty(204);

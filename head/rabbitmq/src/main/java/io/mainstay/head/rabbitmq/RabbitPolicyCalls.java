@@ -1,5 +1,6 @@
 package io.mainstay.head.rabbitmq;
 
+import io.mainstay.access.api.AuditLog;
 import io.mainstay.messaging.api.PolicyView;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.VhostView;
@@ -89,8 +90,8 @@ final class RabbitPolicyCalls {
                                     body,
                                     operator),
                             done -> {
-                                RabbitAuditLog.log(
-                                        request.caller(),
+                                AuditLog.log(
+                                        request.caller().name(),
                                         "policy "
                                                 + request.pathParam("policy")
                                                 + " of "
@@ -124,8 +125,8 @@ final class RabbitPolicyCalls {
         request.changeTopology(
                 new TopologyChange.DeletePolicy(policy.vhost(), policy.name(), operator),
                 done -> {
-                    RabbitAuditLog.log(
-                            request.caller(),
+                    AuditLog.log(
+                            request.caller().name(),
                             "removal of policy " + policy.name() + " of " + policy.vhost(),
                             "done");
                     request.respondEmpty(204);

@@ -3,6 +3,7 @@ package io.mainstay.head.rabbitmq;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessLimits;
 import io.mainstay.access.api.AccessOutcome;
+import io.mainstay.access.api.AuditLog;
 import io.mainstay.access.api.HashAlgorithm;
 import io.mainstay.access.api.UserInfo;
 import io.mainstay.access.api.UserSecret;
@@ -155,8 +156,8 @@ final class RabbitUserCalls {
                     request.await(
                             put(request.services(), name, tags, secret, limits),
                             outcome -> {
-                                RabbitAuditLog.log(
-                                        request.caller(),
+                                AuditLog.log(
+                                        request.caller().name(),
                                         "user " + name + " with tags " + tags,
                                         outcome);
                                 RabbitErrorMapper.requireDone(outcome);
@@ -246,7 +247,7 @@ final class RabbitUserCalls {
         access.removeUser(name, removed::complete);
         return removed.thenCompose(
                 outcome -> {
-                    RabbitAuditLog.log(request.caller(), "removal of user " + name, outcome);
+                    AuditLog.log(request.caller().name(), "removal of user " + name, outcome);
                     return outcome instanceof AccessOutcome.Done
                                     || outcome instanceof AccessOutcome.NotFound
                             ? DeletedUserCleanup.removePermissionsAndLimits(

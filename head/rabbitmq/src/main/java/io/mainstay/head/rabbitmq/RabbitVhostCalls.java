@@ -1,5 +1,6 @@
 package io.mainstay.head.rabbitmq;
 
+import io.mainstay.access.api.AuditLog;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
@@ -73,8 +74,8 @@ final class RabbitVhostCalls {
                     request.changeTopology(
                             new TopologyChange.PutVhost(name, profile),
                             done -> {
-                                RabbitAuditLog.log(
-                                        request.caller(), "virtual host " + name, "done");
+                                AuditLog.log(
+                                        request.caller().name(), "virtual host " + name, "done");
                                 if (old != null) {
                                     request.respondEmpty(204);
                                 } else {
@@ -119,7 +120,8 @@ final class RabbitVhostCalls {
         request.changeTopology(
                 new TopologyChange.DeleteVhost(name),
                 done -> {
-                    RabbitAuditLog.log(request.caller(), "removal of virtual host " + name, "done");
+                    AuditLog.log(
+                            request.caller().name(), "removal of virtual host " + name, "done");
                     request.respondEmpty(204);
                 });
     }

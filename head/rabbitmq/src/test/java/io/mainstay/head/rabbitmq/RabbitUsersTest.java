@@ -62,7 +62,7 @@ class RabbitUsersTest {
                 .isEqualTo(201);
         assertThat(node.access.users())
                 .extracting(u -> u.name() + " " + u.role())
-                .containsExactly("ann VIEWER", "guest ADMIN");
+                .containsExactly("ann CLIENT", "guest ADMIN");
         assertThat(node.get("/api/whoami").status()).isEqualTo(200);
         assertThat(node.get("/api/permissions/%2F/guest").status()).isEqualTo(200);
         assertThat(status("guest:wrong", "GET", "/api/whoami", null)).isEqualTo(401);

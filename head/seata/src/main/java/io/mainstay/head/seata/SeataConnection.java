@@ -29,6 +29,8 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
     /// The limit of Seata's own codec. Also applies to a body after decompression.
     private static final int MAX_FRAME_BYTES = 8 << 20;
 
+    private static final String REVOKED = "its user was deleted or is no longer authorized";
+
     private static final int MAX_RESOURCES = 10_000;
 
     private static final int MAX_LOGGED_CHARS = 300;
@@ -129,6 +131,9 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
     }
 
     private void onFrame(ChannelHandlerContext channel, SeataFrame frame) {
+        if (login.isRevoked()) {
+            throw new IllegalArgumentException(REVOKED);
+        }
         switch (frame.type()) {
             case SeataFrame.HEARTBEAT_REQUEST ->
                     write(
@@ -158,7 +163,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
         if (request instanceof SeataRequest.Register register) {
             login.check(
                     register,
-                    remoteAddress(channel).host(),
+                    (InetSocketAddress) channel.channel().remoteAddress(),
                     this::runOnLoop,
                     rejection -> onLoginResult(frame, register, rejection));
         } else if (registeredClient == null) {
@@ -283,7 +288,11 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
             byte[] body,
             BranchCall call,
             Consumer<SeataBranchResponse> done) {
-        if (!current.channel().isActive()) {
+        boolean isRevoked = current.channel().isActive() && login.isRevoked();
+        if (isRevoked) {
+            exceptionCaught(current, new IllegalArgumentException(REVOKED));
+        }
+        if (isRevoked || !current.channel().isActive()) {
             done.accept(SeataBranchResponse.none("the connection is closed"));
             return;
         }

@@ -1,12 +1,20 @@
 package io.mainstay.head.seata;
 
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.Authorizer;
+import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.Resource;
+import io.mainstay.access.api.ResourceType;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.ConnectionPrincipal;
+import io.mainstay.head.base.GuestRule;
 import io.mainstay.head.seata.TmRmPairing.Identity;
 
 import org.jspecify.annotations.Nullable;
 
+import java.net.InetSocketAddress;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -18,7 +26,10 @@ final class SeataLogin {
     /// A line of a registration's extra data.
     private static final Pattern ACCESS_KEY = Pattern.compile("(?m)^ak=(.+)$");
 
+    private static final Resource TRANSACTIONS = Resource.inDefault(ResourceType.TRANSACTION, "");
+
     private final Authenticator authenticator;
+    private final ConnectionPrincipal user;
     private final TmRmPairing pairs;
 
     /// Set while this connection counts as an authenticated TM.
@@ -27,16 +38,26 @@ final class SeataLogin {
     /// Set while this connection counts as an RM that a TM has admitted.
     private @Nullable Identity rm;
 
+    /// The user that `tm` was registered with.
+    private @Nullable Principal tmUser;
+
+    private boolean isLoggedIn;
     private boolean isClosed;
 
     SeataLogin(Authenticator authenticator, TmRmPairing pairs) {
         this.authenticator = authenticator;
         this.pairs = pairs;
+        this.user = new ConnectionPrincipal(authenticator);
     }
 
-    /// @param host of the client
+    /// @param remote the address of the client
     /// @param done gets the reason for a rejection, or an empty string; called on `loop`
-    void check(SeataRequest.Register register, String host, Executor loop, Consumer<String> done) {
+    void check(
+            SeataRequest.Register register,
+            InetSocketAddress remote,
+            Executor loop,
+            Consumer<String> done) {
+        String host = SeataAddress.of(remote.getAddress(), remote.getPort()).host();
         Identity key = new Identity(host, register.application(), register.group());
         Matcher accessKey = ACCESS_KEY.matcher(register.extra());
         if (!authenticator.isRequired()) {
@@ -46,7 +67,13 @@ final class SeataLogin {
                     new AuthCredentials.Bearer(accessKey.group(1).strip()),
                     verdict ->
                             loop.execute(
-                                    () -> done.accept(onVerdict(verdict, register.isRm(), key))));
+                                    () ->
+                                            done.accept(
+                                                    onVerdict(
+                                                            verdict,
+                                                            register.isRm(),
+                                                            key,
+                                                            remote))));
         } else if (register.isRm()) {
             done.accept(admitRm(key));
         } else {
@@ -54,27 +81,56 @@ final class SeataLogin {
         }
     }
 
-    private String onVerdict(AuthResult verdict, boolean isRm, Identity key) {
+    private String onVerdict(
+            AuthResult verdict, boolean isRm, Identity key, InetSocketAddress remote) {
         if (verdict instanceof AuthResult.Unavailable) {
             return "its seata.access-key cannot be verified at the moment";
         }
         if (!(verdict instanceof AuthResult.Granted granted)) {
             return "its seata.access-key is not a valid token";
         }
-        if (!SeataAuthorizer.mayBegin(granted.principal())) {
+        Principal principal = granted.principal();
+        if (!GuestRule.isAllowed(principal.name(), remote)) {
+            return "the user 'guest' can log in only from this machine";
+        }
+        if (!authorize(principal)) {
             return "its token needs the role ADMIN, OPERATOR or SERVICE, and the namespace 'default'";
         }
+        logIn(principal);
         if (!isRm && tm == null && !isClosed) {
             tm = key;
-            pairs.addTm(key);
+            tmUser = principal;
+            pairs.addTm(key, principal);
         }
         return "";
     }
 
+    private void logIn(Principal principal) {
+        user.logIn(principal);
+        isLoggedIn = true;
+    }
+
+    /// @param principal `null` for a deleted user
+    private static boolean authorize(@Nullable Principal principal) {
+        return principal != null
+                && Authorizer.authorize(principal, Action.WRITE, TRANSACTIONS).isAllowed();
+    }
+
+    /// Whether the user of this connection, or of the TM that admitted it, was deleted or may no
+    /// longer run transactions.
+    boolean isRevoked() {
+        return isLoggedIn && !authorize(user.current());
+    }
+
     /// An RM registers again for each further resource.
     private String admitRm(Identity key) {
-        if (rm == null && !isClosed && pairs.tryAddRm(key)) {
-            rm = key;
+        if (rm == null && !isClosed) {
+            Principal admitting =
+                    pairs.tryAddRm(key, each -> authorize(authenticator.refresh(each)));
+            if (admitting != null) {
+                rm = key;
+                logIn(admitting);
+            }
         }
         return key.equals(rm)
                 ? ""
@@ -102,8 +158,8 @@ final class SeataLogin {
 
     void close() {
         isClosed = true;
-        if (tm != null) {
-            pairs.removeTm(tm);
+        if (tm != null && tmUser != null) {
+            pairs.removeTm(tm, tmUser);
         }
         if (rm != null) {
             pairs.removeRm(rm);

@@ -1,7 +1,14 @@
 package io.mainstay.head.seata;
 
+import io.mainstay.access.api.Principal;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /// Admits resource managers (RMs) to a node that requires credentials. Thread-safe.
 ///
@@ -12,32 +19,38 @@ final class TmRmPairing {
 
     record Identity(String host, String application, String group) {}
 
-    // Open connections; no count is 0. Guarded by this object.
-    private final Map<Identity, Integer> tms = new HashMap<>();
+    // Open connections; no list is empty and no count is 0. Guarded by this object.
+    private final Map<Identity, List<Principal>> tms = new HashMap<>();
     private final Map<Identity, Integer> rms = new HashMap<>();
 
-    synchronized void addTm(Identity key) {
-        tms.merge(key, 1, Integer::sum);
+    synchronized void addTm(Identity key, Principal user) {
+        tms.computeIfAbsent(key, _ -> new ArrayList<>()).add(user);
     }
 
-    synchronized void removeTm(Identity key) {
-        decrement(tms, key);
-    }
-
-    /// Returns `false` if every authenticated TM with this key already has its RM.
-    synchronized boolean tryAddRm(Identity key) {
-        if (rms.getOrDefault(key, 0) >= tms.getOrDefault(key, 0)) {
-            return false;
+    synchronized void removeTm(Identity key, Principal user) {
+        List<Principal> users = tms.get(key);
+        if (users != null && users.remove(user) && users.isEmpty()) {
+            tms.remove(key);
         }
-        rms.merge(key, 1, Integer::sum);
-        return true;
+    }
+
+    /// Returns the user that the RM acts as, or `null` if every authenticated TM with this key
+    /// already has its RM.
+    ///
+    /// @param isValid whether the user of a TM is still authorized
+    synchronized @Nullable Principal tryAddRm(Identity key, Predicate<Principal> isValid) {
+        List<Principal> users = tms.getOrDefault(key, List.of());
+        if (rms.getOrDefault(key, 0) >= users.size()) {
+            return null;
+        }
+        Principal user = users.reversed().stream().filter(isValid).findFirst().orElse(null);
+        if (user != null) {
+            rms.merge(key, 1, Integer::sum);
+        }
+        return user;
     }
 
     synchronized void removeRm(Identity key) {
-        decrement(rms, key);
-    }
-
-    private static void decrement(Map<Identity, Integer> counts, Identity key) {
-        counts.computeIfPresent(key, (_, count) -> count == 1 ? null : count - 1);
+        rms.computeIfPresent(key, (_, count) -> count == 1 ? null : count - 1);
     }
 }

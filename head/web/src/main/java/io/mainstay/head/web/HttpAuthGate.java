@@ -1,9 +1,9 @@
 package io.mainstay.head.web;
 
+import io.mainstay.access.api.Principal;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.base.GuestRule;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
@@ -71,14 +71,14 @@ public final class HttpAuthGate {
     }
 
     /// Authenticates the request. Call on the request's event loop, before the body is read.
-    public void authenticate(HttpServerRequest request, Handler<ClientPrincipal> onAuthenticated) {
+    public void authenticate(HttpServerRequest request, Handler<Principal> onAuthenticated) {
         AuthCredentials credentials =
                 AuthCredentials.parse(request.headers().get(HttpHeaders.AUTHORIZATION));
         if (credentials == null) {
             if (authenticator.isRequired()) {
                 rejectionHandler.reject(request, 401, MISSING_CREDENTIALS);
             } else {
-                onAuthenticated.handle(ClientPrincipal.ANONYMOUS);
+                onAuthenticated.handle(Principal.ANONYMOUS);
             }
             return;
         }
@@ -93,7 +93,7 @@ public final class HttpAuthGate {
     private void checkAsync(
             HttpServerRequest request,
             AuthCredentials credentials,
-            Handler<ClientPrincipal> onAuthenticated) {
+            Handler<Principal> onAuthenticated) {
         if (pending.incrementAndGet() > MAX_PENDING) {
             pending.decrementAndGet();
             rejectionHandler.reject(request, 503, BUSY);
@@ -122,9 +122,7 @@ public final class HttpAuthGate {
     }
 
     private void onAuthResult(
-            HttpServerRequest request,
-            AuthResult result,
-            Handler<ClientPrincipal> onAuthenticated) {
+            HttpServerRequest request, AuthResult result, Handler<Principal> onAuthenticated) {
         switch (result) {
             case AuthResult.Granted granted -> {
                 if (GuestRule.isAllowed(granted.principal().name(), RemoteAddresses.of(request))) {

@@ -3,11 +3,11 @@ package io.mainstay.head.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Role;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.base.PortUnavailableException;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
@@ -294,7 +294,7 @@ class WebServerTest {
             return switch (credentials) {
                 case AuthCredentials.Basic(String user, String password)
                         when password.equals("known") ->
-                        new AuthResult.Granted(new ClientPrincipal(user, Role.SERVICE));
+                        new AuthResult.Granted(new Principal(user, Role.SERVICE));
                 case AuthCredentials.Basic basic -> new AuthResult.NeedsFullCheck();
                 case AuthCredentials.Bearer _, AuthCredentials.Certificate _ ->
                         new AuthResult.Denied();
@@ -312,8 +312,7 @@ class WebServerTest {
                                     done.accept(
                                             good
                                                     ? new AuthResult.Granted(
-                                                            new ClientPrincipal(
-                                                                    "ann", Role.SERVICE))
+                                                            new Principal("ann", Role.SERVICE))
                                                     : new AuthResult.Denied()));
         }
     }

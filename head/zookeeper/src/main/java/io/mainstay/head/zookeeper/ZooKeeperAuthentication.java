@@ -3,6 +3,7 @@ package io.mainstay.head.zookeeper;
 import io.mainstay.coordination.tree.AclIdentity;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
+import io.mainstay.head.base.GuestRule;
 import io.mainstay.head.zookeeper.ReplyOrder.PendingRequest;
 import io.mainstay.head.zookeeper.wire.JuteReader;
 import io.mainstay.head.zookeeper.wire.MalformedRecordException;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -31,9 +33,15 @@ final class ZooKeeperAuthentication {
     private final ZooKeeperHead head;
     private final ClientIdentities identities;
     private final ZooKeeperAuthorizer authorizer;
+    private final @Nullable SocketAddress remote;
     private @Nullable SaslServer sasl;
 
-    ZooKeeperAuthentication(ZooKeeperConnection connection, ZooKeeperHead head, String address) {
+    ZooKeeperAuthentication(
+            ZooKeeperConnection connection,
+            ZooKeeperHead head,
+            String address,
+            @Nullable SocketAddress remote) {
+        this.remote = remote;
         this.connection = connection;
         this.head = head;
         this.identities = new ClientIdentities(address, head.superUsers());
@@ -103,10 +111,18 @@ final class ZooKeeperAuthentication {
 
     /// Adds the digest identity even if the credentials match no user of the node: ACLs may still
     /// name it, and clients send all their credentials in any order. Such credentials do not log
-    /// the client in.
+    /// the client in, unless they are those of the super user.
     private boolean onAuthResult(AuthResult result, byte[] authData) {
         switch (result) {
-            case AuthResult.Granted(var principal) -> authorizer.logIn(principal);
+            case AuthResult.Granted(var principal) -> {
+                if (GuestRule.isAllowed(principal.name(), remote)) {
+                    authorizer.logIn(principal);
+                } else {
+                    LOG.info(
+                            "User 'guest' can log in only from this machine, not from {}",
+                            connection);
+                }
+            }
             case AuthResult.Denied _ ->
                     LOG.info("Digest credentials from {} match no user", connection);
             case AuthResult.NeedsFullCheck _, AuthResult.Unavailable _ -> {
@@ -120,6 +136,9 @@ final class ZooKeeperAuthentication {
     private void respond(int xid, String scheme, boolean success, PendingRequest request) {
         long zxid = head.coordination().tree().zxid();
         if (success) {
+            if (identities.authenticated().contains(AclIdentity.SUPER)) {
+                authorizer.logInConfigured("super");
+            }
             request.complete(connection.replies().headerOnly(xid, zxid, ZooKeeperErrorCode.OK));
         } else {
             LOG.info("Authentication failed for {} with scheme {}", connection, scheme);
@@ -146,6 +165,7 @@ final class ZooKeeperAuthentication {
             byte[] challenge = server.evaluateResponse(token);
             if (server.isComplete()) {
                 identities.addSasl(server.getAuthorizationID());
+                authorizer.logInConfigured(server.getAuthorizationID());
                 sasl = null;
             }
             request.complete(

@@ -1,58 +1,56 @@
 package io.mainstay.head.zookeeper;
 
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.Authorizer;
+import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.Resource;
+import io.mainstay.access.api.ResourceType;
+import io.mainstay.access.api.Role;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.head.base.ConnectionPrincipal;
 
 import org.jspecify.annotations.Nullable;
 
-/// Checks a connection's role as a user of the node. If the port does not require authentication,
-/// everything is allowed and only znode ACLs apply. Otherwise the client must first send a user's
-/// name and password with the `digest` scheme. Confined to the connection's event loop.
+/// Maps the reads and writes of a connection to actions of the [Authorizer]. If the port does not
+/// require authentication, everything is allowed and only znode ACLs apply. Otherwise the client
+/// must first log in. Confined to the connection's event loop.
 final class ZooKeeperAuthorizer {
 
+    private static final Resource ZNODES = Resource.inDefault(ResourceType.ZNODE, "");
+
     private final Authenticator authenticator;
-    private @Nullable ClientPrincipal loggedIn;
-    private long revision;
+    private final ConnectionPrincipal user;
+
+    /// Set after a login with credentials from the node's settings instead of those of a user.
+    private @Nullable Principal configured;
 
     ZooKeeperAuthorizer(Authenticator authenticator) {
         this.authenticator = authenticator;
+        this.user = new ConnectionPrincipal(authenticator);
     }
 
-    void logIn(ClientPrincipal principal) {
-        loggedIn = principal;
-        revision = authenticator.revision();
+    void logIn(Principal principal) {
+        user.logIn(principal);
     }
 
-    private @Nullable ClientPrincipal currentPrincipal() {
-        long current = authenticator.revision();
-        if (loggedIn != null && revision != current) {
-            loggedIn = authenticator.refresh(loggedIn);
-            revision = current;
-        }
-        return loggedIn;
+    /// Logs in a user of `zookeeper.sasl-users` or the super user, who are applications.
+    void logInConfigured(String name) {
+        configured = new Principal(name, Role.SERVICE);
     }
 
     boolean canRead() {
-        if (!authenticator.isRequired()) {
-            return true;
-        }
-        ClientPrincipal principal = currentPrincipal();
-        return principal != null
-                && switch (principal.role()) {
-                    case ADMIN, OPERATOR, SERVICE, VIEWER -> true;
-                    case CLIENT -> false;
-                };
+        return authorize(Action.READ);
     }
 
     boolean canWrite() {
+        return authorize(Action.WRITE);
+    }
+
+    private boolean authorize(Action action) {
         if (!authenticator.isRequired()) {
             return true;
         }
-        ClientPrincipal principal = currentPrincipal();
-        return principal != null
-                && switch (principal.role()) {
-                    case ADMIN, OPERATOR, SERVICE -> true;
-                    case VIEWER, CLIENT -> false;
-                };
+        Principal principal = configured == null ? user.current() : configured;
+        return principal != null && Authorizer.authorize(principal, action, ZNODES).isAllowed();
     }
 }

@@ -132,7 +132,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
                 opened.remoteAddress() instanceof InetSocketAddress remote
                         ? remote.getAddress().getHostAddress()
                         : "127.0.0.1";
-        authentication = new ZooKeeperAuthentication(this, head, address);
+        authentication = new ZooKeeperAuthentication(this, head, address, opened.remoteAddress());
         if (!head.connections().register(this, address)) {
             LOG.warn(
                     "Rejected {}: too many connections from its address (zookeeper.max-connections-per-address)",
@@ -354,7 +354,10 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     /// long time, so that read must see the change.
     private void sendEvent(WatchEvent event) {
         head.coordination().watches().markNotified(event.zxid());
-        if (event.acl().allows(Acl.READ, authentication().identities())) {
+        if (!authentication().authorizer().canRead()) {
+            // Its user was deleted or demoted. A client must not believe that it still watches.
+            onSessionLost();
+        } else if (event.acl().allows(Acl.READ, authentication().identities())) {
             write(WatchEventEncoder.encode(event, replies()));
         }
     }

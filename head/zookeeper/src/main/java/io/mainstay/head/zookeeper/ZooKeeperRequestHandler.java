@@ -4,6 +4,7 @@ import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.SessionOutcome;
 import io.mainstay.coordination.api.SessionWriter;
 import io.mainstay.coordination.api.WriteOutcome;
+import io.mainstay.coordination.tree.Acl;
 import io.mainstay.coordination.tree.AclIdentity;
 import io.mainstay.coordination.watch.WatchKind;
 import io.mainstay.coordination.watch.WatchManager.ResumedWatches;
@@ -306,7 +307,15 @@ final class ZooKeeperRequestHandler {
 
     private ByteBuf setWatches(int xid, ResumedWatches resumed) {
         if (connection.authentication().authorizer().canRead()) {
-            long zxid = coordination.watches().restoreWatches(resumed, connection).zxid();
+            List<AclIdentity> identities = connection.authentication().identities();
+            long zxid =
+                    coordination
+                            .watches()
+                            .restoreWatches(
+                                    resumed,
+                                    connection,
+                                    node -> node.acl().allows(Acl.READ, identities))
+                            .zxid();
             return replies.headerOnly(xid, zxid, ZooKeeperErrorCode.OK);
         }
         // Clients ignore this error, see reject.

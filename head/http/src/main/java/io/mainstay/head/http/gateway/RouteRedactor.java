@@ -1,7 +1,7 @@
 package io.mainstay.head.http.gateway;
 
+import io.mainstay.access.api.Principal;
 import io.mainstay.gateway.plan.Clause;
-import io.mainstay.head.base.ClientPrincipal;
 import io.mainstay.head.http.router.AdminPermission;
 
 import java.util.LinkedHashMap;
@@ -30,7 +30,7 @@ enum RouteRedactor {
     private static final Pattern HEADER = Pattern.compile("^([+-] [^ :]+: ).*", Pattern.DOTALL);
     private static final Pattern QUERY = Pattern.compile("\\?.*", Pattern.DOTALL);
 
-    static RouteRedactor of(ClientPrincipal principal) {
+    static RouteRedactor of(Principal principal) {
         return AdminPermission.CHANGE.isGrantedTo(principal.role()) ? NONE : VALUES;
     }
 

@@ -1,6 +1,6 @@
 package io.mainstay.head.http.registry;
 
-import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.access.api.Principal;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
@@ -146,7 +146,7 @@ final class RegistryCalls {
     /// Lists the namespaces that the caller can read: those with services, plus `default` and the
     /// caller's own even if empty.
     private void listNamespaces(AdminRequest request) {
-        ClientPrincipal principal = request.principal();
+        Principal principal = request.principal();
         TreeSet<String> names = new TreeSet<>(registry.namespaces());
         names.add(InstanceKey.DEFAULT_NAMESPACE);
         names.addAll(principal.namespaces());
@@ -319,7 +319,7 @@ final class RegistryCalls {
     }
 
     private void showProtection(AdminRequest request) {
-        ClientPrincipal principal = request.principal();
+        Principal principal = request.principal();
         ProtectionView all = registry.protection();
         List<ProtectionScopeJson> visible =
                 all.services().stream()

@@ -1,6 +1,6 @@
 package io.mainstay.head.http.registry;
 
-import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.access.api.Principal;
 import io.mainstay.head.http.router.AdminJson;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.registry.api.RegistryView;
@@ -26,12 +26,11 @@ final class RegistryEventStreams {
     static final int MAX_STREAMS = 256;
 
     private final ServiceRegistry registry;
-    private final BiPredicate<ClientPrincipal, String> authorized;
+    private final BiPredicate<Principal, String> authorized;
     private final AtomicInteger openStreams = new AtomicInteger();
 
     /// @param authorized whether a user can read a namespace; re-checked before changes are sent
-    RegistryEventStreams(
-            ServiceRegistry registry, BiPredicate<ClientPrincipal, String> authorized) {
+    RegistryEventStreams(ServiceRegistry registry, BiPredicate<Principal, String> authorized) {
         this.registry = registry;
         this.authorized = authorized;
     }

@@ -2,7 +2,7 @@ package io.mainstay.head.http.registry;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AuthPort;
-import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.access.api.Principal;
 import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRoute;
@@ -31,13 +31,13 @@ public final class RegistryRoutes {
 
     /// Re-checks whether a principal that was authorized earlier can still read the namespace.
     private static boolean isStillAuthorized(
-            AdminContext context, ClientPrincipal principal, String namespace) {
+            AdminContext context, Principal principal, String namespace) {
         if (principal.name().isEmpty()) {
             return !context.ports().requiresAuth(AuthPort.HTTP);
         }
         return context.get(AccessControl.class)
                 .user(principal.name())
-                .map(user -> new ClientPrincipal(user.name(), user.role(), user.namespaces()))
+                .map(user -> new Principal(user.name(), user.role(), user.namespaces()))
                 .filter(current -> AdminPermission.READ_NAMESPACE.isGrantedTo(current.role()))
                 .filter(current -> AdminPermission.READ_NAMESPACE.appliesIn(current, namespace))
                 .isPresent();

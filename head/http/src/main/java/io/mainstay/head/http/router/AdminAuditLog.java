@@ -1,6 +1,6 @@
 package io.mainstay.head.http.router;
 
-import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.access.api.Principal;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,7 +15,7 @@ public final class AdminAuditLog {
 
     /// @param action the change, including client-supplied names; control characters are replaced,
     ///     so that a name cannot forge a log line
-    public static void log(ClientPrincipal principal, String action, Object outcome) {
+    public static void log(Principal principal, String action, Object outcome) {
         if (LOG.isInfoEnabled()) {
             // Filters on the audit log match on "Refused", so that word stays.
             LOG.info(

@@ -1,7 +1,7 @@
 package io.mainstay.head.http.router;
 
+import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Role;
-import io.mainstay.head.base.ClientPrincipal;
 
 import java.util.Arrays;
 import java.util.stream.Collectors;
@@ -52,7 +52,7 @@ public enum AdminPermission {
 
     /// Returns whether the user has this permission in the namespace. A user can be restricted to
     /// namespaces; node-wide permissions depend only on the role.
-    public boolean appliesIn(ClientPrincipal principal, String namespace) {
+    public boolean appliesIn(Principal principal, String namespace) {
         return !isNamespaceScoped() || principal.canAccess(namespace);
     }
 

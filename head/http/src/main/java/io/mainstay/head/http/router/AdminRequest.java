@@ -1,6 +1,6 @@
 package io.mainstay.head.http.router;
 
-import io.mainstay.head.base.ClientPrincipal;
+import io.mainstay.access.api.Principal;
 import io.mainstay.head.web.JsonResponses;
 import io.mainstay.head.web.RequestBodyReader;
 import io.mainstay.registry.api.InstanceKey;
@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 /// @param pathParams the decoded values of the route's `{placeholders}`, in order
 public record AdminRequest(
         HttpServerRequest http,
-        ClientPrincipal principal,
+        Principal principal,
         List<String> pathParams,
         ResponseType responseType) {
 

@@ -2,9 +2,9 @@ package io.mainstay.head.http.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Role;
 import io.mainstay.gateway.plan.Clause;
-import io.mainstay.head.base.ClientPrincipal;
 
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +15,7 @@ class RouteRedactorTest {
 
     @Test
     void readOnlyUserSeesNamesButNoValues() {
-        RouteRedactor veil = RouteRedactor.of(new ClientPrincipal("ann", Role.VIEWER));
+        RouteRedactor veil = RouteRedactor.of(new Principal("ann", Role.VIEWER));
         assertThat(veil.redactFilter(Clause.of("SetRequestHeader=X-Key, s3cret")))
                 .isEqualTo("SetRequestHeader=X-Key,***");
         assertThat(
@@ -36,7 +36,7 @@ class RouteRedactorTest {
 
     @Test
     void userWhoCanChangeRoutesSeesValues() {
-        RouteRedactor veil = RouteRedactor.of(new ClientPrincipal("root", Role.OPERATOR));
+        RouteRedactor veil = RouteRedactor.of(new Principal("root", Role.OPERATOR));
         assertThat(veil.redactFilter(Clause.of("SetRequestHeader=X-Key,s3cret")))
                 .isEqualTo("SetRequestHeader=X-Key,s3cret");
         assertThat(veil.redactQuery("http://a/?key=s3cret")).isEqualTo("http://a/?key=s3cret");

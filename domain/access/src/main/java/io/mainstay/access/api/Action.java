@@ -1,0 +1,19 @@
+package io.mainstay.access.api;
+
+/// What a request does to a [Resource]. [Authorizer] has the roles that may do it.
+public enum Action {
+    /// Read as an application does: discover services, consume records, read znodes.
+    READ,
+    /// Change as an application does: register, produce, write znodes, run transactions, lock.
+    WRITE,
+    /// Use through messaging, where permissions in a virtual host take the place of a role.
+    MESSAGE,
+    /// Read status, metrics and listings.
+    MONITOR,
+    /// Intervene in the work of other clients, or change how the cluster runs.
+    OPERATE,
+    /// Read or change users, ACLs and quotas, take backups, or change the cluster's members.
+    ADMINISTER,
+    /// Use without a Kafka ACL or a permission in the virtual host.
+    BYPASS_ACLS
+}

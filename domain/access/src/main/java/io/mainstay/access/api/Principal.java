@@ -1,0 +1,50 @@
+package io.mainstay.access.api;
+
+import java.util.List;
+
+/// The authenticated caller of a request, as of one [revision][AccessControl#revision] of the
+/// users. [Authorizer] decides what it may do.
+///
+/// @param name the user name; empty for an anonymous caller
+/// @param namespaces the sorted namespaces that the caller is bound to; empty for all
+/// @param tags RabbitMQ management tags, see [UserTags]; usually empty
+/// @param createdMs Unix time at which the user was created, which distinguishes it from a later
+///     user of the same name; [#NOT_STORED] if the caller did not log in as a stored user
+public record Principal(
+        String name, Role role, List<String> namespaces, List<String> tags, long createdMs) {
+
+    public static final long NOT_STORED = -1;
+
+    /// The principal of every caller on a loopback node without users.
+    public static final Principal ANONYMOUS = new Principal("", Role.ADMIN);
+
+    public Principal {
+        namespaces = List.copyOf(namespaces);
+        tags = List.copyOf(tags);
+    }
+
+    /// Creates a principal that is not a stored user.
+    public Principal(String name, Role role, List<String> namespaces, List<String> tags) {
+        this(name, role, namespaces, tags, NOT_STORED);
+    }
+
+    /// Creates a principal without tags that is not a stored user.
+    public Principal(String name, Role role, List<String> namespaces) {
+        this(name, role, namespaces, List.of());
+    }
+
+    /// Creates an unbound principal without tags that is not a stored user.
+    public Principal(String name, Role role) {
+        this(name, role, List.of());
+    }
+
+    /// Returns whether the caller is unbound, or bound to this namespace.
+    public boolean canAccess(String namespace) {
+        return namespaces.isEmpty() || namespaces.contains(namespace);
+    }
+
+    /// Returns the name for logs and error messages.
+    public String displayName() {
+        return name.isEmpty() ? "anonymous" : name;
+    }
+}

@@ -1,0 +1,23 @@
+package io.mainstay.access.api;
+
+/// The kinds of [Resource].
+public enum ResourceType {
+    /// The cluster as a whole, with its users and metrics.
+    CLUSTER,
+    /// A service of the registry.
+    SERVICE,
+    /// A virtual host, with its exchanges and queues.
+    VHOST,
+    /// A Kafka topic.
+    TOPIC,
+    /// A Kafka consumer group or share group.
+    CONSUMER_GROUP,
+    ZNODE,
+    /// A lock or counter of the admin API.
+    LOCK,
+    /// A global transaction.
+    TRANSACTION,
+    JOB,
+    /// A gateway route.
+    ROUTE
+}

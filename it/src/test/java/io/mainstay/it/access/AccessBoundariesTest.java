@@ -1,0 +1,353 @@
+package io.mainstay.it.access;
+
+import static io.mainstay.it.access.SecuredNode.DEADLINE;
+import static io.mainstay.it.access.SecuredNode.PASSWORD;
+import static io.mainstay.it.access.SecuredNode.ROOT;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+
+import io.mainstay.it.transactions.SeataWireClient;
+import io.mainstay.testkit.Conditions;
+
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.SubscriptionPattern;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.Watcher;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ZKClientConfig;
+import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
+import org.apache.zookeeper.server.auth.DigestLoginModule;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import javax.security.auth.login.AppConfigurationEntry;
+import javax.security.auth.login.AppConfigurationEntry.LoginModuleControlFlag;
+import javax.security.auth.login.Configuration;
+
+/// Tests the limits of access that one request cannot show: deleted users, ACLs on indirect paths,
+/// and logins without a user.
+class AccessBoundariesTest {
+
+    private static final byte[] EMPTY = {};
+
+    @TempDir static Path directory;
+    private static SecuredNode node;
+
+    @BeforeAll
+    static void start() throws Exception {
+        Path saslUsers = Files.writeString(directory.resolve("sasl-users"), "ann:secret\n");
+        node =
+                new SecuredNode(
+                        directory.resolve("data"),
+                        Map.of(
+                                "zookeeper.sasl-users", saslUsers.toString(),
+                                "zookeeper.super-digest",
+                                        DigestAuthenticationProvider.generateDigest(
+                                                "super:secret")));
+        node.createUser("viewer", "VIEWER");
+        node.createUser("shop", "SERVICE");
+        node.permit("shop");
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    private static void createTopics(String... names) throws Exception {
+        try (Admin admin = node.kafkaAdmin(ROOT);
+                KafkaProducer<String, String> producer = node.producer(ROOT)) {
+            for (String name : names) {
+                admin.createTopics(List.of(new NewTopic(name, 1, (short) 1))).all().get();
+                producer.send(new ProducerRecord<>(name, "first")).get();
+            }
+        }
+    }
+
+    private static void allowRead(String user, ResourceType type, String name) throws Exception {
+        try (Admin admin = node.kafkaAdmin(ROOT)) {
+            admin.createAcls(List.of(AccessProbes.allowRead(user, type, name))).all().get();
+        }
+    }
+
+    /// Replaces a user with an admin of the same name and another password.
+    private static void replace(String user) throws Exception {
+        node.deleteUser(user);
+        node.asRoot(
+                "http",
+                "PUT",
+                "/api/v1/users/" + user,
+                "{'role':'ADMIN','password':'another password'}");
+    }
+
+    @Test
+    void idleConnectionsDoNotBecomeANewUserOfTheSameName() throws Exception {
+        node.createUser("idle", "VIEWER");
+        try (Admin kafka = node.kafkaAdmin("idle");
+                ZooKeeper zooKeeper = node.zooKeeper("idle")) {
+            kafka.listTopics().names().get();
+            assertThat(zooKeeper.exists("/", false)).isNotNull();
+
+            replace("idle");
+
+            assertThatThrownBy(() -> kafka.listTopics().names().get())
+                    .hasCauseInstanceOf(SaslAuthenticationException.class);
+            assertThatThrownBy(() -> zooKeeper.exists("/", false))
+                    .isInstanceOf(KeeperException.NoAuthException.class);
+        }
+    }
+
+    @Test
+    void openConnectionsFollowChangesOfTheirUser() throws Exception {
+        node.createUser("promoted", "VIEWER");
+        try (ZooKeeper zooKeeper = node.zooKeeper("promoted")) {
+            assertThat(zooKeeper.exists("/", false)).isNotNull();
+            node.asRoot(
+                    "http",
+                    "PUT",
+                    "/api/v1/users/promoted",
+                    "{'role':'SERVICE','password':'another password'}");
+            assertThat(create(zooKeeper, "/promoted")).isEqualTo("/promoted");
+        }
+    }
+
+    private static String create(ZooKeeper client, String path) throws Exception {
+        return client.create(path, EMPTY, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+    }
+
+    @Test
+    void seataConnectionsOfADeletedUserAreClosed() throws Exception {
+        node.createUser("seata", "SERVICE");
+        int port = node.port("seata");
+        try (SeataWireClient tm = new SeataWireClient(port);
+                SeataWireClient rm = new SeataWireClient(port);
+                SeataWireClient laterRm = new SeataWireClient(port)) {
+            assertThat(tm.registerTm("orders", node.newToken("seata"))).isTrue();
+            assertThat(rm.registerRm("orders")).isTrue();
+            String xid = tm.begin();
+            assertThat(rm.addBranch(xid, SeataWireClient.TCC)).isPositive();
+
+            replace("seata");
+
+            assertThatThrownBy(() -> rm.addBranch(xid, SeataWireClient.TCC))
+                    .isInstanceOf(IOException.class);
+            assertThat(laterRm.registerRm("orders")).as("admitted by the idle TM").isFalse();
+            assertThatThrownBy(tm::begin).isInstanceOf(IOException.class);
+        }
+    }
+
+    @Test
+    void restoredWatchesReportOnlyReadableZnodes() throws Exception {
+        List<String> events = new CopyOnWriteArrayList<>();
+        Watcher watcher =
+                event -> {
+                    if (event.getPath() != null) {
+                        events.add(event.getPath());
+                    }
+                };
+        try (ZooKeeper owner = node.zooKeeper(ROOT);
+                ZooKeeper reader = node.zooKeeper("viewer")) {
+            // The first event is withheld, so the client resends that watch when it reconnects.
+            reader.exists("/secret", watcher);
+            owner.create("/secret", EMPTY, ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+            reader.getTestable().closeSocket();
+            Conditions.await("the reconnection", DEADLINE, () -> isServed(reader));
+
+            // Events arrive in order, so this one follows all missed ones.
+            reader.exists("/public", watcher);
+            create(owner, "/public");
+            Conditions.await("the event", DEADLINE, () -> events.contains("/public"));
+            assertThat(events).containsExactly("/public");
+        }
+    }
+
+    private static boolean isServed(ZooKeeper client) throws Exception {
+        try {
+            return client.exists("/", false) != null;
+        } catch (KeeperException.ConnectionLossException reconnecting) {
+            return false;
+        }
+    }
+
+    @Test
+    void saslAndTheSuperDigestLogInToZooKeeper() throws Exception {
+        try (ZooKeeper client = node.zooKeeper()) {
+            client.addAuthInfo("digest", "super:wrong".getBytes(StandardCharsets.UTF_8));
+            assertThatThrownBy(() -> create(client, "/super"))
+                    .isInstanceOf(KeeperException.NoAuthException.class);
+            client.addAuthInfo("digest", "super:secret".getBytes(StandardCharsets.UTF_8));
+            assertThat(create(client, "/super")).isEqualTo("/super");
+        }
+        Configuration.setConfiguration(
+                new Configuration() {
+                    @Override
+                    public AppConfigurationEntry[] getAppConfigurationEntry(String name) {
+                        return new AppConfigurationEntry[] {
+                            new AppConfigurationEntry(
+                                    DigestLoginModule.class.getName(),
+                                    LoginModuleControlFlag.REQUIRED,
+                                    Map.of("username", "ann", "password", "secret"))
+                        };
+                    }
+                });
+        ZKClientConfig config = new ZKClientConfig();
+        // FIPS mode, the default, turns DIGEST-MD5 off.
+        config.setProperty("zookeeper.fips-mode", "false");
+        try (ZooKeeper client = node.zooKeeper(config)) {
+            assertThat(create(client, "/sasl")).isEqualTo("/sasl");
+        } finally {
+            Configuration.setConfiguration(null);
+        }
+    }
+
+    @Test
+    void aViewerCommitsOffsetsAsAMemberOrWithAnAcl() throws Exception {
+        createTopics("watched");
+        TopicPartition partition = new TopicPartition("watched", 0);
+        Map<TopicPartition, OffsetAndMetadata> offsets =
+                Map.of(partition, new OffsetAndMetadata(1));
+        try (KafkaConsumer<String, String> member =
+                node.consumer("viewer", "group.id", "dashboard")) {
+            member.subscribe(List.of("watched"));
+            assertThat(member.poll(DEADLINE)).isNotEmpty();
+            member.commitSync(offsets);
+        }
+        try (KafkaConsumer<String, String> outsider =
+                node.consumer("viewer", "group.id", "standalone", "enable.auto.commit", "false")) {
+            outsider.assign(List.of(partition));
+            assertThatThrownBy(() -> outsider.commitSync(offsets))
+                    .isInstanceOf(GroupAuthorizationException.class);
+            allowRead("viewer", ResourceType.GROUP, "standalone");
+            outsider.commitSync(offsets);
+            assertThat(outsider.committed(offsets.keySet()).get(partition).offset()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aPatternSubscriptionIsNotAssignedHiddenTopics() throws Exception {
+        createTopics("sales-open", "sales-hidden");
+        allowRead("someone", ResourceType.TOPIC, "sales-hidden");
+        try (KafkaConsumer<String, String> consumer =
+                node.consumer("shop", "group.id", "sales", "group.protocol", "consumer")) {
+            consumer.subscribe(new SubscriptionPattern("sales-.*"));
+            Conditions.await(
+                    "a record", DEADLINE, () -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
+            try (Admin admin = node.kafkaAdmin(ROOT)) {
+                var group = admin.describeConsumerGroups(List.of("sales")).all().get().get("sales");
+                var member = group.members().iterator().next();
+                assertThat(member.targetAssignment().orElseThrow().topicPartitions())
+                        .containsExactly(new TopicPartition("sales-open", 0));
+            }
+        }
+    }
+
+    @Test
+    void aTopicWithAclsCannotBeReadAsAStream() throws Exception {
+        createTopics("ledger");
+        try (Connection connection = node.amqp("shop", "/")) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare(
+                    "ledger",
+                    true,
+                    false,
+                    false,
+                    Map.of("x-queue-type", "stream", "x-topic", "ledger"));
+            allowRead("someone", ResourceType.TOPIC, "ledger");
+            channel.basicQos(1);
+            assertThatThrownBy(() -> channel.basicConsume("ledger", false, (_, _) -> {}, _ -> {}))
+                    .rootCause()
+                    .hasMessageContaining("ACLs");
+        }
+    }
+
+    @Test
+    void anImportedManagementUserHasNoRightsOutsideItsVhosts() throws Exception {
+        node.asRoot(
+                "rabbitmq",
+                "POST",
+                "/api/definitions",
+                "{'users':[{'name':'imported','password':'%s','tags':['management']}]}"
+                        .formatted(PASSWORD));
+        node.permit("imported");
+
+        assertThat(node.http("imported", "rabbitmq", "GET", "/api/queues/%2F", "").status())
+                .isEqualTo(200);
+        assertThat(node.http("imported", "http", "GET", "/api/v1/overview", "").status())
+                .isEqualTo(403);
+        assertThat(node.http("imported", "eureka", "GET", "/eureka/apps", "").status())
+                .isEqualTo(403);
+        assertThat(node.http("imported", "dtm", "GET", "/api/dtmsvr/all", "").status())
+                .isEqualTo(403);
+    }
+
+    @Test
+    void aViewerDoesNotSeeTheValuesOfBranchHeaders() throws Exception {
+        node.asRoot(
+                "dtm",
+                "POST",
+                "/api/dtmsvr/prepare",
+                "{'gid':'headers','trans_type':'tcc','timeout_to_fail':600,'branch_headers':{'X-Key':'swordfish'}}");
+        for (String path : List.of("/api/dtmsvr/query?gid=headers", "/api/dtmsvr/all")) {
+            assertThat(node.http("viewer", "dtm", "GET", path, "").body())
+                    .contains("X-Key")
+                    .doesNotContain("swordfish");
+            assertThat(node.http("shop", "dtm", "GET", path, "").body()).contains("swordfish");
+        }
+    }
+
+    @Test
+    void topicPermissionsApplyToQueueBranches() throws Exception {
+        node.asRoot(
+                "rabbitmq",
+                "PUT",
+                "/api/topic-permissions/%2F/shop",
+                "{'exchange':'amq.topic','write':'^orders','read':'.*'}");
+        String message =
+                "{'gid':'%1$s','trans_type':'msg','steps':[{'action':'queue://amq.topic/%1$s'}],'payloads':['x']}";
+
+        assertThat(
+                        node.http(
+                                        "shop",
+                                        "dtm",
+                                        "POST",
+                                        "/api/dtmsvr/submit",
+                                        message.formatted("orders"))
+                                .status())
+                .isEqualTo(200);
+        assertThat(
+                        node.http(
+                                        "shop",
+                                        "dtm",
+                                        "POST",
+                                        "/api/dtmsvr/submit",
+                                        message.formatted("salaries"))
+                                .body())
+                .contains("not authorized");
+    }
+}
