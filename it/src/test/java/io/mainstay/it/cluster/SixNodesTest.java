@@ -58,8 +58,8 @@ class SixNodesTest {
         awaitHealthy();
 
         assertThat(nodesWithReplicas()).containsExactly("n1", "n3", "n4");
-        assertThat(nodes.get(4).process().log()).doesNotContain("restarting this node");
-        assertThat(nodes.get(5).process().log()).doesNotContain("restarting this node");
+        assertThat(nodes.get(4).process().log()).doesNotContain("acquiring them on this node");
+        assertThat(nodes.get(5).process().log()).doesNotContain("acquiring them on this node");
     }
 
     private void awaitHealthy() {

@@ -1,20 +1,26 @@
 package io.mainstay.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.mainstay.it.CliRunner;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
 
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Node;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Tests a four-node cluster in which three nodes have queue replicas. The fourth replaces one of
@@ -51,7 +57,7 @@ class SpareNodeTest {
                         .contains("four takes its place");
                 runCli(one, "cluster", "replace", "two", "--yes");
                 Conditions.await("the end of its process", TIMEOUT, () -> !two.process().isAlive());
-                assertThat(four.process().log()).contains("restarting this node");
+                assertThat(four.process().log()).contains("acquiring them on this node");
                 cluster.awaitVoters();
                 cluster.awaitHealth();
                 assertThat(runCli(one, "cluster", "rebalance", "--dry-run").out())
@@ -74,21 +80,50 @@ class SpareNodeTest {
             String[] move = {"cluster", "move-copies", "one", "--to", "four"};
             try (CheckedQueue queue =
                     new CheckedQueue("orders", two.amqpPort(), three.amqpPort(), PER_SECOND)) {
-                assertThat(runCli(two, with(move, "--dry-run")).out()).contains("four restarts");
+                assertThat(runCli(two, with(move, "--dry-run")).out()).contains("four acquires");
                 runCli(two, with(move, "--yes", "--no-wait"));
-                awaitLog(four, "restarting this node to acquire them");
-                awaitLog(one, "restarting this node without them");
+                awaitLog(four, "acquiring them on this node");
+                awaitLog(one, "Removed the replicas of raft groups");
                 awaitMoved(two);
+                awaitLog(four, "Now serving");
+                for (NodeProcess node : List.of(one, four)) {
+                    assertThat(node.process().log()).containsOnlyOnce("Starting Mainstay");
+                }
                 assertThat(runCli(two, "cluster", "move-copies", "--dry-run").out())
                         .containsPattern("one +no ")
                         .containsPattern("four +yes ");
+                await().atMost(Duration.ofMinutes(2))
+                        .until(() -> brokers(two).equals(Set.of(2, 3, 4)));
+
+                runCli(two, "cluster", "move-copies", "four", "--to", "one", "--yes", "--no-wait");
+                awaitLog(four, "Removed the replicas of raft groups");
+                awaitLog(one, "Now serving");
+                await().atMost(Duration.ofMinutes(2))
+                        .ignoreExceptions()
+                        .until(() -> brokers(one).equals(Set.of(1, 2, 3)));
+                assertThat(one.process().log()).containsOnlyOnce("Starting Mainstay");
                 queue.stopAndDrain();
                 assertThat(queue.violations).isEmpty();
             }
-            // A restart does not bring the replicas back.
-            assertThat(one.terminate()).isTrue();
-            one.restart();
-            awaitMoved(two);
+            // A restart neither loses the new replicas nor brings the removed ones back.
+            for (NodeProcess node : List.of(one, four)) {
+                assertThat(node.terminate()).isTrue();
+                node.restart();
+            }
+            assertThat(runCli(two, "cluster", "move-copies", "--dry-run").out())
+                    .containsPattern("one +yes ")
+                    .containsPattern("four +no ");
+        }
+    }
+
+    /// Returns the ids of the brokers in a node's Kafka metadata.
+    private static Set<Integer> brokers(NodeProcess node) throws Exception {
+        try (Admin admin =
+                Admin.create(
+                        Map.of("bootstrap.servers", node.address() + ":" + node.kafkaPort()))) {
+            return admin.describeCluster().nodes().get().stream()
+                    .map(Node::id)
+                    .collect(Collectors.toSet());
         }
     }
 

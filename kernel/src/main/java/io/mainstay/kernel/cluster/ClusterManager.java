@@ -72,6 +72,7 @@ public final class ClusterManager implements AutoCloseable {
     private final CompletableFuture<String> removed = new CompletableFuture<>();
     private volatile SortedMap<String, String> clients = new TreeMap<>();
     private final AtomicBoolean seedJoinsEnabled = new AtomicBoolean();
+    private volatile CompletableFuture<?> publishing = CompletableFuture.completedFuture(null);
 
     private ClusterManager(
             Platform platform,
@@ -310,6 +311,7 @@ public final class ClusterManager implements AutoCloseable {
             reconciler.reconcile();
             caManager.rotateIfExpiring(opened);
             enableSeedJoins(opened);
+            publishListeners(opened.nodeId());
         }
     }
 
@@ -350,7 +352,20 @@ public final class ClusterManager implements AutoCloseable {
                         seeds == null ? null : seeds.secret()));
         voterReconciler = new VoterReconciler(opened, machine, link, fitness, platform.clock());
         if (!addressBook.own().isEmpty()) {
-            publishOwnMember(addressBook.own());
+            publishing = publishOwnMember(addressBook.own());
+        }
+    }
+
+    /// Announces the listeners that are open now. They replace those of [#onStarted].
+    public void setListeners(Map<String, String> listeners) {
+        clients = new TreeMap<>(listeners);
+    }
+
+    /// Compares with the stored member each time, because a concurrent change may overwrite it.
+    private void publishListeners(int self) {
+        ClusterMember known = machine.members().byNode().get(self);
+        if (known != null && !known.listeners().equals(clients) && publishing.isDone()) {
+            publishing = updateMember(self, member -> member.withListeners(clients));
         }
     }
 

@@ -132,6 +132,14 @@ public record ClusterMember(
         return listeners;
     }
 
+    /// Replaces the listeners, and keeps all flags.
+    ClusterMember withListeners(SortedMap<String, String> listeners) {
+        TreeMap<String, String> all = new TreeMap<>(clients);
+        all.keySet().removeAll(listeners().keySet());
+        all.putAll(listeners);
+        return new ClusterMember(node, name, directory, address, all, zone, release, level);
+    }
+
     /// Sets or clears the drained flag. A leaving node stays drained.
     ClusterMember withDrained(boolean drained) {
         return isLeaving() ? this : with(DRAINED_KEY, drained ? "" : null);

@@ -12,7 +12,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
 /// The `identity` file of a data directory: its node, cluster and directory ids and its group
@@ -20,7 +24,7 @@ import java.util.zip.CRC32C;
 /// format. A wiped directory gets a new identity.
 ///
 /// @param format the directory's format; 1 and 2 kept the registry in the data groups, see
-///     [DirectoryUpgrade]
+///     [DirectoryUpgrade]. 4 is 3 with a list of `dataReplicas`, and is written only if there is one
 /// @param nodeId this node's raft id, 1 and up; not the `node.id` string that the operator
 ///     configures
 /// @param dataGroups see [RaftGroupsConfig], as for `serviceGroups`
@@ -30,6 +34,8 @@ import java.util.zip.CRC32C;
 ///     bootstrapped the cluster, because they were moved away since
 /// @param dataResetPending whether the next start must discard the journal's records of the data
 ///     groups, which are left over from before they were moved away
+/// @param dataReplicas the [replica id][#replicaId] of each hosted data group. If empty, the
+///     directory hosts the groups 1 to `dataGroups` under its directory id
 public record NodeIdentity(
         int format,
         int nodeId,
@@ -39,7 +45,8 @@ public record NodeIdentity(
         Uuid directoryId,
         boolean joined,
         boolean dataFromOthers,
-        boolean dataResetPending) {
+        boolean dataResetPending,
+        SortedMap<Integer, Uuid> dataReplicas) {
 
     /// Creates the identity of a directory that bootstrapped its cluster.
     public NodeIdentity(
@@ -70,18 +77,25 @@ public record NodeIdentity(
                 directoryId,
                 joined,
                 false,
-                false);
+                false,
+                Collections.emptySortedMap());
     }
 
-    /// The current directory format.
+    /// The format of a new directory.
     public static final int FORMAT = 3;
+
+    /// The format of a directory that lists its data replicas.
+    private static final int FORMAT_WITH_REPLICAS = 4;
 
     private static final String FILE = "identity";
     private static final String JOINED = "joined=true";
     private static final String DATA_FROM_OTHERS = "queues.from-others=true";
     private static final String DATA_RESET_PENDING = "queues.anew=true";
     private static final String CHECKSUM = "crc32c";
-    private static final int MAX_BYTES = 1024;
+    private static final String DATA_REPLICAS = "replicas";
+
+    /// Enough for a replica of every possible data group.
+    private static final int MAX_BYTES = 1 << 20;
 
     /// Creates an identity in the current format, without service groups.
     public NodeIdentity(int nodeId, int dataGroups, String clusterId, Uuid directoryId) {
@@ -156,35 +170,81 @@ public record NodeIdentity(
                 directoryId,
                 joined,
                 dataFromOthers,
-                dataResetPending);
+                dataResetPending,
+                dataReplicas);
     }
 
     private boolean joinsDataGroups() {
         return joined || dataFromOthers;
     }
 
-    /// Returns this identity with replicas of data groups that already exist on other nodes, or
-    /// with none if `groups` is 0.
-    public NodeIdentity withDataGroups(int groups) {
-        return withData(groups, !joined, groups > 0);
+    /// Returns the id under which this directory's replica of a group appears in voter sets.
+    ///
+    /// A data replica that is added later gets [a new id][#newReplicaId]. It has forgotten the log
+    /// and the votes of an earlier replica on this node, so it must not count as that voter in an
+    /// old voter set: neither on a stale node, nor while it replays the group's history itself.
+    public Uuid replicaId(int group) {
+        return dataReplicas.getOrDefault(group, directoryId);
     }
 
-    /// Returns this identity after the journal's old records of the data groups were discarded.
-    public NodeIdentity afterDataReset() {
-        return withData(dataGroups, dataFromOthers, false);
+    /// Generates a replica id. Its first half is that of the directory id.
+    public Uuid newReplicaId(Platform platform) {
+        return new Uuid(directoryId.getMostSignificantBits(), platform.random().nextLong());
     }
 
-    private NodeIdentity withData(int groups, boolean fromOthers, boolean resetPending) {
+    /// Whether a replica id belongs to the directory with the id `directory`.
+    public static boolean isReplicaOf(Uuid replica, Uuid directory) {
+        return replica.getMostSignificantBits() == directory.getMostSignificantBits();
+    }
+
+    /// Returns the replica id of each hosted data group, in a new map.
+    public SortedMap<Integer, Uuid> hostedDataReplicas() {
+        return dataReplicas.isEmpty()
+                ? allUnderDirectoryId(dataGroups)
+                : new TreeMap<>(dataReplicas);
+    }
+
+    private SortedMap<Integer, Uuid> allUnderDirectoryId(int groups) {
+        SortedMap<Integer, Uuid> all = new TreeMap<>();
+        GroupKind.DATA.ids(groups).forEach(id -> all.put(id, directoryId));
+        return all;
+    }
+
+    /// Returns this identity with exactly these replicas of data groups that exist on other nodes,
+    /// in the oldest format that can hold them.
+    ///
+    /// @param groups the cluster's number of data groups
+    /// @param replicas the replica id by group
+    public NodeIdentity withDataReplicas(int groups, SortedMap<Integer, Uuid> replicas) {
+        boolean needsList = !replicas.isEmpty() && !replicas.equals(allUnderDirectoryId(groups));
         return new NodeIdentity(
-                format,
+                needsList ? FORMAT_WITH_REPLICAS : FORMAT,
                 nodeId,
-                groups,
+                replicas.isEmpty() ? 0 : groups,
                 serviceGroups,
                 clusterId,
                 directoryId,
                 joined,
-                fromOthers,
-                resetPending);
+                !joined,
+                false,
+                needsList
+                        ? Collections.unmodifiableSortedMap(new TreeMap<>(replicas))
+                        : Collections.emptySortedMap());
+    }
+
+    /// Returns this identity after the journal's old records of the data groups were discarded.
+    public NodeIdentity afterDataReset() {
+        return new NodeIdentity(
+                format,
+                nodeId,
+                dataGroups,
+                serviceGroups,
+                clusterId,
+                directoryId,
+                joined,
+                dataFromOthers,
+                false,
+                dataReplicas);
     }
 
     /// Returns this identity with a new cluster id. The directory id, and so the voter, stays the
@@ -192,9 +252,15 @@ public record NodeIdentity(
     ///
     /// @param groups the number of data groups to create if the directory has none because they
     ///     were on other nodes
-    public NodeIdentity withNewClusterId(Platform platform, int groups) {
+    /// @throws IOException if the directory has only some of the data groups
+    public NodeIdentity withNewClusterId(Platform platform, int groups) throws IOException {
+        if (!dataReplicas.isEmpty() && dataReplicas.size() < dataGroups) {
+            throw new IOException(
+                    "This data directory has replicas of only %d of the cluster's %d data groups; use one that has all of them"
+                            .formatted(dataReplicas.size(), dataGroups));
+        }
         return new NodeIdentity(
-                format,
+                Math.min(format, FORMAT),
                 nodeId,
                 dataGroups == 0 ? groups : dataGroups,
                 serviceGroups,
@@ -202,16 +268,15 @@ public record NodeIdentity(
                 directoryId,
                 false,
                 false,
-                dataGroups == 0 || dataResetPending);
+                dataGroups == 0 || dataResetPending,
+                Collections.emptySortedMap());
     }
 
     /// Returns the raft groups with a replica in this directory, ordered by id.
     public List<GroupInfo> groups(boolean scratch) {
         List<GroupInfo> groups = new ArrayList<>();
         groups.add(GroupInfo.of(GroupKind.META.id(1)));
-        for (int number = 1; number <= dataGroups; number++) {
-            groups.add(GroupInfo.of(GroupKind.DATA.id(number)));
-        }
+        hostedDataReplicas().keySet().forEach(id -> groups.add(GroupInfo.of(id)));
         for (int number = 1; number <= serviceGroups; number++) {
             groups.add(GroupInfo.of(GroupKind.SERVICES.id(number)));
         }
@@ -247,7 +312,10 @@ public record NodeIdentity(
                                         directoryId)
                         + (joined ? JOINED + "\n" : "")
                         + (dataFromOthers ? DATA_FROM_OTHERS + "\n" : "")
-                        + (dataResetPending ? DATA_RESET_PENDING + "\n" : "");
+                        + (dataResetPending ? DATA_RESET_PENDING + "\n" : "")
+                        + (dataReplicas.isEmpty()
+                                ? ""
+                                : DATA_REPLICAS + "=" + formatReplicas() + "\n");
         String text = fields + CHECKSUM + "=" + checksum(fields) + "\n";
         String temporary = FILE + ".tmp";
         try (Disk.File file = disk.open(temporary, true)) {
@@ -259,25 +327,43 @@ public record NodeIdentity(
         disk.syncDirectory("");
     }
 
+    private String formatReplicas() {
+        return dataReplicas.entrySet().stream()
+                .map(replica -> replica.getKey() + ":" + replica.getValue())
+                .collect(Collectors.joining(","));
+    }
+
+    private static SortedMap<Integer, Uuid> parseReplicas(String text) {
+        SortedMap<Integer, Uuid> replicas = new TreeMap<>();
+        for (String replica : text.split(",", -1)) {
+            int colon = replica.indexOf(':');
+            replicas.put(
+                    Integer.parseInt(replica.substring(0, Math.max(0, colon))),
+                    Uuid.fromString(replica.substring(colon + 1)));
+        }
+        return Collections.unmodifiableSortedMap(replicas);
+    }
+
     public static boolean exists(Disk disk) throws IOException {
         return disk.exists(FILE);
     }
 
     public static NodeIdentity read(Disk disk) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(MAX_BYTES);
+        ByteBuffer bytes;
         try (Disk.File file = disk.open(FILE, false)) {
+            bytes = ByteBuffer.allocate((int) Math.min(file.size(), MAX_BYTES));
             file.read(bytes, 0);
         }
         String text = StandardCharsets.UTF_8.decode(bytes.flip()).toString();
         try {
             int format = Integer.parseInt(value(text, "format"));
-            if (format > FORMAT) {
+            if (format > FORMAT_WITH_REPLICAS) {
                 throw new IOException(
                         disk.describe(FILE)
                                 + " says that a later release of Mainstay wrote this data directory, in format "
                                 + format
                                 + "; this release reads formats 1 to "
-                                + FORMAT
+                                + FORMAT_WITH_REPLICAS
                                 + ": start that release again, or restore a backup");
             }
             verifyChecksum(format, text);
@@ -290,7 +376,10 @@ public record NodeIdentity(
                     Uuid.fromString(value(text, "directory")),
                     text.lines().anyMatch(JOINED::equals),
                     text.lines().anyMatch(DATA_FROM_OTHERS::equals),
-                    text.lines().anyMatch(DATA_RESET_PENDING::equals));
+                    text.lines().anyMatch(DATA_RESET_PENDING::equals),
+                    format < FORMAT_WITH_REPLICAS
+                            ? Collections.emptySortedMap()
+                            : parseReplicas(value(text, DATA_REPLICAS)));
         } catch (IllegalArgumentException e) {
             throw new IOException(disk.describe(FILE) + " is corrupt: " + e.getMessage(), e);
         }

@@ -24,7 +24,8 @@ public interface Domain extends AutoCloseable {
     String name();
 
     /// Returns the domain's state machines in a raft group; empty if it stores nothing there.
-    /// Called once for each group with a local replica, before the groups run.
+    /// Called for each local replica before it runs: at startup, and when the node gains one later.
+    /// See [io.mainstay.kernel.runtime.ReplicatedService#machinesFor].
     List<StateMachine<?, ?>> machines(GroupInfo group);
 
     /// Returns the state that an earlier release stored in different raft groups.

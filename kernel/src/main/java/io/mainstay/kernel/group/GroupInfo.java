@@ -7,6 +7,14 @@ public record GroupInfo(int id, GroupKind kind) {
         return new GroupInfo(id, GroupKind.of(id));
     }
 
+    public boolean isMeta() {
+        return kind == GroupKind.META;
+    }
+
+    public boolean isData() {
+        return kind == GroupKind.DATA;
+    }
+
     /// The name that users see: `meta`, the number of a data group, or `services 1` and up. The
     /// group for a node's non-durable queues is `memory` (`memory 2` on the second node), and the
     /// one for its durable single-replica queues is `single`.

@@ -3,6 +3,8 @@ package io.mainstay.kernel.group;
 import io.mainstay.common.Check;
 
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /// The purpose of a raft group. State that every node needs cannot share a log with state that only
 /// some nodes hold.
@@ -38,6 +40,11 @@ public enum GroupKind {
     public int id(int number) {
         Check.that(number >= 1 && number <= size(), "invalid %s group number %d", this, number);
         return first + number - 1;
+    }
+
+    /// Returns the ids of the first `count` groups of this kind.
+    public List<Integer> ids(int count) {
+        return IntStream.rangeClosed(1, count).mapToObj(this::id).toList();
     }
 
     /// Returns the max number of groups of this kind.

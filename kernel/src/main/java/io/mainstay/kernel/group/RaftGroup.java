@@ -115,6 +115,12 @@ public interface RaftGroup {
     /// release or a backup.
     boolean isPermanentlyFenced();
 
+    /// Whether this replica was [removed][RaftGroups#removeReplicas] from the node. It is then
+    /// permanently fenced. A later replica of the same group is another object.
+    default boolean isRemoved() {
+        return false;
+    }
+
     /// Adds a listener, which is notified on the apply thread after all entries of earlier terms
     /// are applied. If this replica is already the leader, the listener is notified immediately.
     void addListener(LeadershipListener listener);

@@ -9,6 +9,7 @@ import io.mainstay.kernel.group.engine.GroupWiring;
 import io.mainstay.kernel.group.engine.HostedGroups;
 import io.mainstay.kernel.group.engine.QuorumAdmin;
 import io.mainstay.kernel.group.engine.RaftScheduler;
+import io.mainstay.kernel.group.engine.ReplicaChanger;
 import io.mainstay.kernel.group.proposal.CommitLinger;
 import io.mainstay.kernel.group.transport.PeerLink;
 import io.mainstay.kernel.journal.Journal;
@@ -50,6 +51,7 @@ public final class RaftGroups implements AutoCloseable {
     private final QuorumAdmin quorums;
     private final NodeIdentity identity;
     private final List<Integer> removedGroupIds;
+    private final ReplicaChanger changer;
 
     /// Counts down when a hosted group first becomes ready.
     private volatile CountDownLatch notReady = new CountDownLatch(0);
@@ -81,6 +83,7 @@ public final class RaftGroups implements AutoCloseable {
                         .load(machines, migration);
         this.identity = loaded.identity();
         this.removedGroupIds = loaded.removedGroupIds();
+        this.changer = loaded.changer();
         this.notReady = new CountDownLatch(hosted.all().size());
     }
 
@@ -102,7 +105,8 @@ public final class RaftGroups implements AutoCloseable {
                 : null;
     }
 
-    /// Returns the number of data groups with a replica in an existing data directory.
+    /// Returns the cluster's number of data groups, or 0 if an existing data directory has no
+    /// replica of any.
     public static int dataGroups(Disk disk) throws IOException {
         return NodeIdentity.read(disk).dataGroups();
     }
@@ -116,7 +120,7 @@ public final class RaftGroups implements AutoCloseable {
     /// Replays the journal, restores the state machines from their snapshots and creates the
     /// engines. Starts no thread.
     ///
-    /// @param machines creates the state machines of a hosted group; called once per group
+    /// @param machines creates the state machines of a hosted group; called for each new replica
     /// @param migration migrates state that an earlier release kept in other groups
     /// @param link the link to other nodes, if there are any
     /// @throws IOException if the journal or a snapshot is corrupt; the message gives the location
@@ -188,7 +192,7 @@ public final class RaftGroups implements AutoCloseable {
     /// journal grows meanwhile. A snapshot that was already in progress may still complete and
     /// replace the previous one. Do not call it on a kernel thread.
     ///
-    /// @throws IOException if another backup has pinned them
+    /// @throws IOException if another backup or a replica change is in progress
     public Closeable pinFiles() throws IOException {
         return scheduler.pinFiles();
     }
@@ -204,10 +208,15 @@ public final class RaftGroups implements AutoCloseable {
     ///
     /// @throws IOException with a message for the operator if a group has no leader
     public void awaitCaughtUp(Duration timeout) throws IOException, InterruptedException {
-        CountDownLatch caughtUp = new CountDownLatch(hosted.all().size());
+        awaitCaughtUp(hosted(), timeout);
+    }
+
+    /// Like [#awaitCaughtUp(Duration)], for some replicas.
+    public static void awaitCaughtUp(List<RaftGroup> groups, Duration timeout)
+            throws IOException, InterruptedException {
+        CountDownLatch caughtUp = new CountDownLatch(groups.size());
         AtomicReference<String> readFailure = new AtomicReference<>();
-        for (GroupRunner runner : hosted.all()) {
-            RaftGroup group = runner.group();
+        for (RaftGroup group : groups) {
             group.awaitReadable(
                     caughtUp::countDown,
                     reason -> {
@@ -255,14 +264,20 @@ public final class RaftGroups implements AutoCloseable {
         return hosted().stream().filter(group -> group.info().kind() == kind).toList();
     }
 
-    /// Returns the ids of groups that no longer have a replica on this node. Domains that keep
-    /// files for them must delete those.
+    /// Returns the ids of groups that had left data but no replica on this node when it started.
+    /// Domains that keep files for them must delete those.
     public List<Integer> removedGroupIds() {
         return removedGroupIds;
     }
 
     public RaftGroup meta() {
         return group(GroupKind.META.id(1));
+    }
+
+    /// Returns null if the group has no replica on this node.
+    public @Nullable RaftGroup find(int id) {
+        GroupRunner runner = hosted.find(id);
+        return runner == null ? null : runner.group();
     }
 
     /// @param id the id of a group with a replica on this node
@@ -274,7 +289,7 @@ public final class RaftGroups implements AutoCloseable {
     ///
     /// @param level the level that all nodes of the cluster can read; queried for each proposal
     public void limitFormatLevel(IntSupplier level) {
-        hosted.all().forEach(runner -> runner.group().limitFormatLevel(level));
+        hosted.limitFormatLevel(level);
     }
 
     /// Multiplies the election and heartbeat timeouts by `factor`.
@@ -295,7 +310,10 @@ public final class RaftGroups implements AutoCloseable {
     /// Sets a group's disk state, which determines how it rejects writes that free no space when
     /// disks are low.
     public void setDiskQuorum(int group, DiskQuorum disks) {
-        hosted.get(group).group().proposals.setDiskQuorum(disks);
+        GroupRunner runner = hosted.find(group);
+        if (runner != null) {
+            runner.group().proposals.setDiskQuorum(disks);
+        }
     }
 
     /// Whether any group is in the state [DiskQuorum#MAJORITY_IS_LOW].
@@ -347,30 +365,31 @@ public final class RaftGroups implements AutoCloseable {
         return !identity.joined();
     }
 
-    /// Adds replicas of the data groups to a data directory that has none. They exist after the
-    /// next [#open], start empty, and replicate from the other nodes.
-    ///
-    /// @param groups the cluster's number of data groups
-    public void addDataReplicas(int groups) throws IOException {
-        Check.that(
-                hosted(GroupKind.DATA).isEmpty(),
-                "this node already has replicas of the data groups");
-        identity.withDataGroups(groups).write(platform.disk());
+    /// Notifies the listener of each replica that this node has, and then of each that it gains or
+    /// loses.
+    public void addReplicaListener(ReplicaListener listener) {
+        changer.addListener(listener);
     }
 
-    /// Removes the replicas of the data groups: the next [#open] omits them and deletes their data.
-    /// Other nodes must have all of it.
+    /// Creates empty replicas of data groups that exist on other nodes. They replicate as observers
+    /// until a leader [promotes][#addVoter] them. Call after [#awaitReady].
     ///
-    /// @return false if nothing was done because this node may still be a voter
-    public boolean removeDataReplicas() throws IOException {
-        for (RaftGroup group : hosted(GroupKind.DATA)) {
-            RaftGroup.GroupStatus now = group.status();
-            if (now.leader() < 0 || now.voters().contains(nodeId())) {
-                return false;
-            }
-        }
-        identity.withDataGroups(0).write(platform.disk());
-        return true;
+    /// @param dataGroups the cluster's number of data groups
+    /// @return true once they are durable and the listeners are notified; false if the node had all
+    ///     of them already. Fails during a backup or another change; a retry is safe
+    public CompletableFuture<Boolean> addReplicas(Set<Integer> groups, int dataGroups) {
+        return changer.add(groups, dataGroups);
+    }
+
+    /// Stops the replicas of data groups and deletes their data.
+    ///
+    /// No leader should be promoting them meanwhile. Such a voter is lost: the group needs a
+    /// majority without it, and its leader removes it once this node has a new replica.
+    ///
+    /// @return false if nothing was done, because this node has none of them or may still be a
+    ///     voter in one. Fails during a backup or another change; a retry is safe
+    public CompletableFuture<Boolean> removeReplicas(Set<Integer> groups) {
+        return changer.remove(groups);
     }
 
     /// Returns the other nodes whose replicas keep up with a group that this node leads.
@@ -428,6 +447,7 @@ public final class RaftGroups implements AutoCloseable {
         if (started) {
             scheduler.stop();
         }
+        changer.close();
         scheduler.commitLinger.close();
         hosted.all().forEach(runner -> runner.rebuilder().close());
         hosted.all().forEach(runner -> runner.applier().close());

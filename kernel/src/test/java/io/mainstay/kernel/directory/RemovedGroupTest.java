@@ -25,6 +25,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -119,12 +121,12 @@ class RemovedGroupTest {
             fill(node, QUEUES);
         }
         NodeIdentity.read(RealPlatform.at(directory).disk())
-                .withDataGroups(0)
+                .withDataReplicas(1, new TreeMap<>())
                 .write(RealPlatform.at(directory).disk());
         try (Node node = open()) {
             assertThat(node.groups.hosted(GroupKind.DATA)).isEmpty();
             assertThat(node.groups.removedGroupIds()).containsExactly(QUEUES);
-            node.groups.addDataReplicas(1);
+            assertThat(node.groups.addReplicas(Set.of(QUEUES), 1).get()).isTrue();
         }
         for (int start = 0; start < 2; start++) {
             try (Node node = started()) {

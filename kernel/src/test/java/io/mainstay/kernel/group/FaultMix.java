@@ -83,6 +83,9 @@ public final class FaultMix {
     /// The time at which one node is lost permanently and the last node replaces it; 0 means never.
     int nodeLossMs;
 
+    /// Mean interval at which a data group is moved off a node, or back; see [ReplicaMoveScenario].
+    public int replicaMoveMs;
+
     /// The initial skew of a node's clock, and the size of its occasional jumps.
     int clockSkewMs = 60_000;
 

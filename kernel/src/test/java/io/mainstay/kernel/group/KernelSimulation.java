@@ -36,6 +36,7 @@ public final class KernelSimulation {
     private boolean healed;
 
     final NodeLossScenario nodeLoss = new NodeLossScenario(this);
+    private final ReplicaMoveScenario replicaMoves = new ReplicaMoveScenario(this);
 
     private KernelSimulation(
             long seed, int nodes, FaultMix mix, SimWorkload workload, PlantedBug plant) {
@@ -108,6 +109,10 @@ public final class KernelSimulation {
                 () -> randomNode().clock.set(random.nextInt(-mix.clockJumpMs, mix.clockJumpMs)));
         if (mix.nodeLossMs > 0) {
             nodeLoss.schedule(1 + random.nextInt(nodes - 1), mix.nodeLossMs * SimScheduler.MS);
+        }
+        if (mix.replicaMoveMs > 0) {
+            scheduleFault(mix.replicaMoveMs, () -> replicaMoves.changeIntent(random));
+            replicaMoves.start();
         }
         long end = mix.chaosMs * SimScheduler.MS;
         while (scheduler.step(end)) {
@@ -191,6 +196,9 @@ public final class KernelSimulation {
             RaftGroups groups = member.groups;
             groups.runOnDriver(
                     () -> {
+                        if (groups.find(group) == null) {
+                            return;
+                        }
                         var client = groups.engine(group).client();
                         var quorum = EngineAccess.quorum(client);
                         if (quorum.isLeader()) {
@@ -266,6 +274,7 @@ public final class KernelSimulation {
                         nodeLoss.isLost(member.id)
                                 || member.group(0).largeCommands().reservedBytes() == 0;
             }
+            all &= mix.replicaMoveMs == 0 || replicaMoves.isComplete();
             if (all && (mix.nodeLossMs == 0 || nodeLoss.isReplaced()) && workload.isSettled()) {
                 members.stream()
                         .filter(member -> !nodeLoss.isLost(member.id))
@@ -276,6 +285,9 @@ public final class KernelSimulation {
         StringBuilder states = new StringBuilder();
         for (SimNode member : members) {
             for (int group = 0; !nodeLoss.isLost(member.id) && group < GROUPS; group++) {
+                if (!member.hosts(group)) {
+                    continue;
+                }
                 var client = member.groups.engine(group).client();
                 states.append(
                         "%n  node %d %s %s"

@@ -20,6 +20,8 @@ public final class SimChecker {
         long remembered;
         long unknown;
         long voterChanges;
+        long replicasAdded;
+        long replicasRemoved;
         long submitted;
         long submittedUnknown;
         long reads;
@@ -45,6 +47,8 @@ public final class SimChecker {
             remembered += other.remembered;
             unknown += other.unknown;
             voterChanges += other.voterChanges;
+            replicasAdded += other.replicasAdded;
+            replicasRemoved += other.replicasRemoved;
             submitted += other.submitted;
             submittedUnknown += other.submittedUnknown;
             reads += other.reads;

@@ -45,7 +45,7 @@ final class SimClients {
     private void operate() {
         int picked = random.nextInt(4) == 0 ? 1 + random.nextInt(simulation.nodes) : assumedLeader;
         SimNode member = simulation.node(picked);
-        if (!member.up) {
+        if (!member.hosts(group)) {
             assumedLeader = 1 + random.nextInt(simulation.nodes);
             return;
         }
@@ -56,7 +56,7 @@ final class SimClients {
             if (random.nextDouble() < simulation.mix.submitShare) {
                 // Submit at whichever node the client is connected to.
                 SimNode any = simulation.node(1 + random.nextInt(simulation.nodes));
-                if (any.up) {
+                if (any.hosts(group)) {
                     propose(any, Durability.QUORUM_FSYNC, true, commands, () -> {});
                     any.afterStep();
                 }
@@ -240,7 +240,7 @@ final class SimClients {
     private void probe() {
         for (int node = 1; node <= simulation.nodes && !probing; node++) {
             SimNode member = simulation.node(node);
-            if (!simulation.nodeLoss.isLost(node) && member.group(group).activeLeaderTerm() >= 0) {
+            if (member.hosts(group) && member.group(group).activeLeaderTerm() >= 0) {
                 probing = true;
                 propose(member, Durability.QUORUM_FSYNC, false, 1, () -> probeApplied = true);
                 member.afterStep();

@@ -1,8 +1,11 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.platform.Platform;
 
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /// One incarnation of a simulated node, from its start to the end of its process, as seen by the
@@ -57,9 +60,36 @@ public final class SimHost {
         return member.group(id);
     }
 
+    /// Creates and starts the service runtime of this node.
+    ///
+    /// @param wrap replaces each replica, to plant a bug or inject faults
+    public ServiceRuntime startRuntime(PeerRpc rpc, UnaryOperator<RaftGroup> wrap) {
+        RaftGroups groups = groups();
+        ServiceRuntime runtime =
+                new ServiceRuntime(
+                        listener ->
+                                groups.addReplicaListener(
+                                        new ReplicaListener() {
+                                            @Override
+                                            public void onAdded(RaftGroup replica) {
+                                                listener.onAdded(wrap.apply(replica));
+                                            }
+
+                                            @Override
+                                            public void onRemoved(RaftGroup replica) {
+                                                listener.onRemoved(replica);
+                                            }
+                                        }),
+                        () -> member.publishedOffsets.length - 1,
+                        rpc,
+                        platform.clock());
+        every(ServiceRuntime.TICK.toNanos() / 2, runtime::tick);
+        return runtime;
+    }
+
     /// Returns the term in which the node accepts proposals for the group, or -1.
     public int leadingTerm(int group) {
-        return isAlive() ? member.group(group).activeLeaderTerm() : -1;
+        return isAlive() && member.hosts(group) ? member.group(group).activeLeaderTerm() : -1;
     }
 
     /// Returns the last offset that the node's views include.

@@ -209,6 +209,9 @@ public final class SimNode {
     }
 
     private List<StateMachine<?, ?>> machines(SimHost host, PlantedBug plant, int group) {
+        faultInjectors.get(group).disarm();
+        publishedOffsets[group] = -1;
+        rebuildsSeen[group] = 0;
         List<StateMachine<?, ?>> watched = new ArrayList<>();
         for (StateMachine<?, ?> machine : simulation.workload.machines(host, group)) {
             if (machine instanceof PayloadMachine shelf) {
@@ -227,7 +230,10 @@ public final class SimNode {
     void checkPayloads() {
         for (int group = 0; group < payloadMachines.length; group++) {
             boolean has = !installedSnapshot[group] || GroupKind.DATA.has(group);
-            if (payloadMachines[group] != null && has && group(group).activeLeaderTerm() >= 0) {
+            if (payloadMachines[group] != null
+                    && has
+                    && hosts(group)
+                    && group(group).activeLeaderTerm() >= 0) {
                 payloadMachines[group].check(
                         group(group).payloads(), "group %d of node %d".formatted(group, id));
             }
@@ -315,6 +321,11 @@ public final class SimNode {
         scheduler.mix(value);
     }
 
+    /// Whether the node is up and has a replica of the group.
+    boolean hosts(int group) {
+        return up && groups.find(group) != null;
+    }
+
     LocalGroup group(int group) {
         return groups.engine(group).group();
     }
@@ -386,7 +397,7 @@ public final class SimNode {
         if (cause instanceof SimulationFailure found) {
             throw found;
         }
-        if (!(cause instanceof InjectedFault)) {
+        if (!(cause instanceof InjectedFault) && !group.isRemoved()) {
             throw new SimulationFailure(
                     "group %d of node %d is fenced: %s".formatted(group.id(), id, cause), cause);
         }
@@ -394,7 +405,7 @@ public final class SimNode {
 
     /// Makes a component of a group throw at its next use, unless the group is already fenced.
     void injectFault(int group, FaultInjector.Part part) {
-        if (up && !group(group).isFenced()) {
+        if (hosts(group) && !group(group).isFenced()) {
             faultInjectors.get(group).arm(part);
         }
     }

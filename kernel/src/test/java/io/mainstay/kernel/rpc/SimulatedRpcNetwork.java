@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 
-/// Carries RPCs between the three nodes of a simulation. It drops some and delays others.
+/// Carries RPCs between the nodes of a simulation. It drops some and delays others.
 public final class SimulatedRpcNetwork {
 
     private static final long MS = 1_000_000;
@@ -45,6 +45,7 @@ public final class SimulatedRpcNetwork {
         @Override
         public Set<Integer> others() {
             Set<Integer> others = new TreeSet<>(Set.of(1, 2, 3));
+            others.addAll(links.keySet());
             others.remove(self());
             return others;
         }

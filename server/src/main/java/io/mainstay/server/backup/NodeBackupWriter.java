@@ -5,6 +5,7 @@ import io.mainstay.common.backup.BackupFrameWriter;
 import io.mainstay.common.backup.BackupHeader;
 import io.mainstay.head.base.NodeBackup;
 import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.engine.SnapshotLoadPolicy;
 import io.mainstay.kernel.journal.Journal;
@@ -25,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.function.Consumer;
 
 /// Writes a crash-consistent backup of a running node: the state that a power failure would leave.
@@ -84,8 +86,9 @@ public final class NodeBackupWriter implements NodeBackup {
     /// Writes one backup and returns when it is complete.
     void write(OutputStream to) throws IOException {
         SnapshotLoadPolicy.requireLoaded(groups);
+        List<RaftGroup> dataReplicas = groups.hosted(GroupKind.DATA);
         if (!groups.isStandalone()) {
-            if (groups.hosted(GroupKind.DATA).isEmpty()) {
+            if (dataReplicas.isEmpty()) {
                 throw new IOException(
                         "This node has no data replicas: run the backup on a node that has them ('mainstay cluster status --groups' lists them)");
             }
@@ -97,6 +100,11 @@ public final class NodeBackupWriter implements NodeBackup {
             }
         }
         try (Closeable retention = groups.pinFiles()) {
+            // Replicas cannot change while the files are pinned.
+            if (!groups.hosted(GroupKind.DATA).equals(dataReplicas)) {
+                throw new IOException(
+                        "The data replicas of this node have just changed: retry the backup");
+            }
             BackupFrameWriter frames = new BackupFrameWriter(to);
             frames.write(BackupFrame.Type.HEAD, header().encode());
             try {

@@ -9,15 +9,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// Runs the node of this process until a signal shuts it down. Restarts the node in the same
-/// process when the node requests it.
+/// Runs the node of this process until a signal shuts it down.
 final class NodeRunner {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeRunner.class);
@@ -25,9 +23,8 @@ final class NodeRunner {
     private final NodeStarter starter;
     private final NodeConfig config;
     private final SystemdNotifier systemd = SystemdNotifier.ofThisProcess();
-    private @Nullable Path readyFile;
 
-    /// Empty during a restart. The thread that takes the node from this reference must close it.
+    /// The thread that takes the node from this reference must close it.
     private final AtomicReference<@Nullable StartedNode> node = new AtomicReference<>();
 
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -43,24 +40,27 @@ final class NodeRunner {
     /// @return the URL of every listener, by name
     /// @throws IOException with a user-facing message
     Map<String, String> start(@Nullable Path file) throws IOException {
-        readyFile = file;
         StartedNode started = starter.start(config);
         node.set(started);
         Runtime.getRuntime()
                 .addShutdownHook(Thread.ofPlatform().name("stop").unstarted(this::stop));
-        announceReady(started);
+        if (file != null) {
+            ReadyFile.write(file, started.addresses());
+            started.watchAddresses(addresses -> updateReadyFile(file, addresses));
+        }
+        systemd.notifyReady();
         return started.addresses();
     }
 
-    private void announceReady(StartedNode started) throws IOException {
-        if (readyFile != null) {
-            ReadyFile.write(readyFile, started.addresses());
+    private static void updateReadyFile(Path file, Map<String, String> addresses) {
+        try {
+            ReadyFile.write(file, addresses);
+        } catch (IOException e) {
+            LOG.warn("Cannot update the ready file {}: {}", file, e.toString());
         }
-        systemd.notifyReady();
     }
 
-    /// Handles a shutdown signal. A node that is about to restart has nothing open that a kill
-    /// would harm.
+    /// Handles a shutdown signal.
     private void stop() {
         try {
             systemd.notifyStopping();
@@ -76,27 +76,13 @@ final class NodeRunner {
     /// Returns after a shutdown signal.
     ///
     /// @throws CliException if the node can no longer serve clients
-    /// @throws IOException if a restart failed
-    void awaitShutdown() throws IOException, InterruptedException {
+    void awaitShutdown() throws InterruptedException {
         StartedNode current = node.get();
-        while (current != null) {
-            await(
-                    CompletableFuture.anyOf(
-                            stopped, current.shutdownRequested(), current.restartRequested()));
+        if (current != null) {
+            await(CompletableFuture.anyOf(stopped, current.shutdownRequested()));
             if (current.shutdownRequested().isDone()) {
                 throw new CliException(ExitCode.FAILED, current.shutdownRequested().join());
             }
-            if (stopped.isDone() || !node.compareAndSet(current, null)) {
-                break;
-            }
-            LOG.info("{}", current.restartRequested().join());
-            current.close();
-            if (readyFile != null) {
-                Files.deleteIfExists(readyFile);
-            }
-            current = starter.start(config);
-            node.set(current);
-            announceReady(current);
         }
         await(stopped);
     }

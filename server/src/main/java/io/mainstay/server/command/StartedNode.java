@@ -2,6 +2,7 @@ package io.mainstay.server.command;
 
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /// A node that has started and is listening.
 public interface StartedNode extends AutoCloseable {
@@ -15,10 +16,9 @@ public interface StartedNode extends AutoCloseable {
         return new CompletableFuture<>();
     }
 
-    /// Completes with a user-facing reason when the node must be closed and restarted with the same
-    /// settings.
-    default CompletableFuture<String> restartRequested() {
-        return new CompletableFuture<>();
+    /// Calls the listener with the [#addresses] now, and whenever listeners open or close.
+    default void watchAddresses(Consumer<Map<String, String>> listener) {
+        listener.accept(addresses());
     }
 
     /// Shuts the node down gracefully and returns when the journal is closed.

@@ -5,6 +5,7 @@ import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.cluster.VoterPlan;
 import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.server.health.ClusterStatusSnapshot;
 import io.mainstay.server.health.RaftGroupReport;
@@ -13,14 +14,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
 
 /// Decides whether this node hosts data replicas: replicas of the raft groups that hold durable
 /// queues, topics and transactions. Acquires them when too few other nodes have them. Releases them
-/// when the operator has moved them and the other nodes have them all. Both changes restart the
-/// node. Confined to one thread.
+/// when the operator has moved them and the other nodes have them all. The node keeps running; only
+/// the listeners that need the replicas open and close. Confined to one thread.
 public final class LocalReplicaManager {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalReplicaManager.class);
@@ -31,38 +36,50 @@ public final class LocalReplicaManager {
 
     private static final int TICKS_PER_CANDIDATE = 6;
 
-    /// The wait for each unreachable candidate ahead of this node, which may be restarting to
+    /// The wait for each unreachable candidate ahead of this node. One of release 0.2.0 restarts to
     /// acquire the replicas.
     private static final int TICKS_PER_UNREACHABLE_CANDIDATE = 24;
+
+    /// How long one tick waits for new replicas to catch up.
+    private static final Duration CATCH_UP_WAIT = Duration.ofMillis(500);
+
+    /// The listeners that read the local data replicas: Kafka, dtm and Seata.
+    public interface DataListeners {
+        boolean areOpen();
+
+        /// Opens those that are not open yet.
+        void open() throws IOException;
+
+        void close();
+    }
 
     private final ClusterManager cluster;
     private final RaftGroups groups;
     private final PlacementMachine placement;
     private final boolean acceptsReplicas;
-    private final CompletableFuture<String> restartRequested;
+    private final DataListeners listeners;
     private int ticksMissing;
+    private String loggedFailure = "";
 
     /// @param acceptsReplicas whether this node may host data replicas
-    /// @param restartRequested completed with a reason when this node must restart
     public LocalReplicaManager(
             ClusterManager cluster,
             RaftGroups groups,
             PlacementMachine placement,
             boolean acceptsReplicas,
-            CompletableFuture<String> restartRequested) {
+            DataListeners listeners) {
         this.cluster = cluster;
         this.groups = groups;
         this.placement = placement;
         this.acceptsReplicas = acceptsReplicas;
-        this.restartRequested = restartRequested;
+        this.listeners = listeners;
     }
 
     /// Whether a change may be needed. Only then is it worth querying the other nodes.
     boolean mayNeedChange() {
         Collection<ClusterMember> members = cluster.members().byNode().values();
         boolean hasReplicas = !groups.hosted(GroupKind.DATA).isEmpty();
-        return !restartRequested.isDone()
-                && members.size() > 1
+        return members.size() > 1
                 && ReplacementReconciler.supportsReplicaMoves(placement.placement())
                 && (hasReplicas ? isReleaseRequested(members, groups.nodeId()) : acceptsReplicas);
     }
@@ -93,8 +110,8 @@ public final class LocalReplicaManager {
             acquireReplicas();
             return;
         }
-        // Record the intent first, so that the next candidates do not step in while this node
-        // restarts. This overrides an earlier request to move the replicas away, because no other
+        // Record the intent first, so that the next candidates do not step in.
+        // This overrides an earlier request to move the replicas away, because no other
         // node can take them.
         cluster.setReplicaPreference(self, ClusterMember.ReplicaPreference.WANTED)
                 .whenComplete(
@@ -168,24 +185,83 @@ public final class LocalReplicaManager {
         return !now.reports().containsKey(node);
     }
 
-    private void acquireReplicas() {
+    /// Adds a replica of every data group to this node, and waits until they run.
+    public static void addAll(RaftGroups groups, PlacementMachine placement) throws IOException {
+        int count = placement.placement().queues().groups();
+        await(groups.addReplicas(Set.copyOf(GroupKind.DATA.ids(count)), count));
+    }
+
+    private static void await(CompletableFuture<Boolean> change) throws IOException {
         try {
-            groups.addDataReplicas(placement.placement().queues().groups());
-            restartRequested.complete(
-                    "Too few nodes have data replicas (queues, topics and transactions): restarting this node to acquire them");
+            change.join();
+        } catch (CompletionException e) {
+            throw new IOException(String.valueOf(e.getCause()), e);
+        }
+    }
+
+    private void acquireReplicas() {
+        LOG.info(
+                "Too few nodes have data replicas (queues, topics and transactions): acquiring them on this node");
+        try {
+            addAll(groups, placement);
         } catch (IOException e) {
-            LOG.warn("Cannot acquire data replicas on this node: {}", e.toString());
+            LOG.warn("Cannot acquire data replicas on this node: {}", e.getMessage());
         }
     }
 
     private void releaseReplicas() {
+        if (!isOnlyObserving()) {
+            return;
+        }
+        // Without the replicas these listeners would report existing data as missing.
+        listeners.close();
         try {
-            if (groups.removeDataReplicas()) {
-                restartRequested.complete(
-                        "Other nodes have all data replicas (queues, topics and transactions): restarting this node without them");
-            }
+            await(
+                    groups.removeReplicas(
+                            groups.hosted(GroupKind.DATA).stream()
+                                    .map(RaftGroup::id)
+                                    .collect(Collectors.toSet())));
         } catch (IOException e) {
-            LOG.warn("Cannot release the data replicas of this node: {}", e.toString());
+            LOG.warn("Cannot release the data replicas of this node: {}", e.getMessage());
+        }
+    }
+
+    private boolean isOnlyObserving() {
+        return groups.hosted(GroupKind.DATA).stream()
+                .allMatch(group -> group.status().role() == RaftGroup.Role.OBSERVER);
+    }
+
+    /// Opens the listeners once newly acquired replicas have caught up, or a release was cancelled.
+    /// Called in every tick.
+    void openListenersIfReady() {
+        if (listeners.areOpen()
+                || groups.hosted(GroupKind.DATA).isEmpty()
+                || (isReleaseRequested(cluster.members().byNode().values(), groups.nodeId())
+                        && isOnlyObserving())) {
+            return;
+        }
+        try {
+            RaftGroups.awaitCaughtUp(
+                    groups.hosted(GroupKind.DATA).stream()
+                            .filter(group -> !group.isPermanentlyFenced())
+                            .toList(),
+                    CATCH_UP_WAIT);
+        } catch (IOException stillBehind) {
+            return;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return;
+        }
+        try {
+            listeners.open();
+            loggedFailure = "";
+        } catch (IOException e) {
+            if (!loggedFailure.equals(e.toString())) {
+                loggedFailure = e.toString();
+                LOG.error(
+                        "Cannot open a listener for the data replicas of this node; retrying: {}",
+                        e.getMessage());
+            }
         }
     }
 }

@@ -55,6 +55,7 @@ public final class ReplacementReconciler {
     }
 
     public void tick() {
+        localReplicas.openListenersIfReady();
         ClusterMembers members = cluster.members();
         List<ClusterMember> leaving =
                 members.byNode().values().stream().filter(ClusterMember::isLeaving).toList();

@@ -31,11 +31,11 @@ record ReplicaMovePlan(String problem, List<Move> moves) {
             String source = now.name(from);
             String target = now.name(to);
             return List.of(
-                    "%s restarts in its process and acquires replicas of all queues, topics and transactions."
+                    "%s acquires replicas of all queues, topics and transactions."
                             .formatted(target),
                     "Until it has caught up, %s keeps its replicas and remains a voter."
                             .formatted(source),
-                    "Then %s restarts without them: its disk space is freed, and it stays in the cluster. Kafka, dtm and Seata clients use %s instead."
+                    "Then %s deletes them: its disk space is freed, and it stays in the cluster. Kafka, dtm and Seata clients use %s instead."
                             .formatted(source, target));
         }
     }

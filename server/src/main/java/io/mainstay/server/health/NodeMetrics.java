@@ -6,6 +6,7 @@ import io.mainstay.cli.BuildInfo;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.group.ReplicaListener;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Disk;
 import io.mainstay.server.node.NodeCore;
@@ -59,7 +60,28 @@ public final class NodeMetrics implements MetricRegistry, AutoCloseable {
                 .description("Bytes of old messages rewritten to free journal segments")
                 .baseUnit("bytes")
                 .register(meters);
-        groups.hosted().forEach(this::registerGroup);
+        groups.addReplicaListener(
+                new ReplicaListener() {
+                    @Override
+                    public void onAdded(RaftGroup replica) {
+                        registerGroup(replica);
+                    }
+
+                    @Override
+                    public void onRemoved(RaftGroup replica) {
+                        meters.getMeters().stream()
+                                .filter(
+                                        meter ->
+                                                meter.getId()
+                                                        .getName()
+                                                        .startsWith("mainstay.group."))
+                                .filter(
+                                        meter ->
+                                                replica.name()
+                                                        .equals(meter.getId().getTag("group")))
+                                .forEach(meters::remove);
+                    }
+                });
     }
 
     private void registerJournal(Journal journal) {

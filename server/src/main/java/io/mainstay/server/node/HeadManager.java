@@ -5,7 +5,9 @@ import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.PortUnavailableException;
+import io.mainstay.server.controller.LocalReplicaManager;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,56 +16,147 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 
-/// Starts a node's heads (protocol listeners) and lists their endpoints. One thread starts them;
-/// any thread may query.
-final class HeadManager {
+/// Starts a node's heads (protocol listeners) and lists their endpoints. The heads that need data
+/// replicas open and close when the node gains and loses those. Thread-safe.
+final class HeadManager implements LocalReplicaManager.DataListeners {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeadManager.class);
 
-    /// Grows as heads start, while requests already read it.
+    /// Changes while requests already read it.
     private final List<Head> running = new CopyOnWriteArrayList<>();
+
+    // The following fields are guarded by this object.
+
+    private final List<HeadFactory> dataFactories = new ArrayList<>();
+    private final List<Head> dataHeads = new ArrayList<>();
+
+    /// The subset of `dataFactories` whose heads are not started.
+    private final List<HeadFactory> closedFactories = new ArrayList<>();
+
+    /// Null until the first start is complete, and once the node is stopping.
+    private @Nullable HeadContext context;
+
+    private final List<Consumer<Map<String, String>>> watchers = new ArrayList<>();
 
     /// Starts the enabled heads, one after the other.
     ///
     /// @param hasDataReplicas whether this node hosts replicas of queues, topics and transactions
-    /// @param parts receives each head as soon as it runs
+    /// @param parts receives what stops the heads
     /// @throws IOException from the first head that fails to start; the earlier ones are in `parts`
-    void start(
+    synchronized void start(
             List<HeadFactory> factories,
-            HeadContext context,
+            HeadContext headContext,
             boolean hasDataReplicas,
             CloseableStack parts)
             throws IOException {
         for (HeadFactory factory : factories) {
-            factory.prepare(context);
+            factory.prepare(headContext);
         }
         for (HeadFactory factory : factories) {
-            if (!hasDataReplicas
-                    && factory.requiresDataReplica()
-                    && factory.isEnabled(context.settings())) {
+            if (!factory.isEnabled(headContext.settings())) {
+                continue;
+            }
+            if (factory.requiresDataReplica()) {
+                dataFactories.add(factory);
+            }
+            if (factory.requiresDataReplica() && !hasDataReplicas) {
+                closedFactories.add(factory);
                 LOG.info(
                         "Not serving {} on this node: the data replicas that it needs are on other nodes",
                         factory.ports().getFirst().description());
-            } else if (factory.isEnabled(context.settings())) {
-                start(factory, context, parts);
+            } else {
+                start(factory, headContext).ifPresent(head -> parts.add(() -> stop(head)));
             }
         }
+        context = headContext;
+        parts.add(this::onStopping);
     }
 
-    private void start(HeadFactory factory, HeadContext context, CloseableStack parts)
-            throws IOException {
+    private Optional<Head> start(HeadFactory factory, HeadContext headContext) throws IOException {
         try {
-            Head head = factory.start(context);
-            parts.add(head);
+            Head head = factory.start(headContext);
             running.add(head);
+            if (factory.requiresDataReplica()) {
+                dataHeads.add(head);
+            }
+            return Optional.of(head);
         } catch (PortUnavailableException inUse) {
-            if (!factory.toleratesPortConflict(context.settings())) {
+            if (!factory.toleratesPortConflict(headContext.settings())) {
                 throw inUse;
             }
             LOG.warn("{} The node continues without this listener.", inUse.getMessage());
+            return Optional.empty();
         }
+    }
+
+    private void stop(Head head) {
+        if (running.contains(head)) {
+            head.close();
+            running.remove(head);
+        }
+    }
+
+    /// Reports the addresses now, and whenever listeners open or close.
+    synchronized void watchAddresses(Consumer<Map<String, String>> listener) {
+        watchers.add(listener);
+        listener.accept(addresses());
+    }
+
+    @Override
+    public synchronized boolean areOpen() {
+        return closedFactories.isEmpty();
+    }
+
+    /// A head that fails to start does not keep the others from starting.
+    @Override
+    public synchronized void open() throws IOException {
+        HeadContext started = context;
+        if (started == null) {
+            return;
+        }
+        IOException failure = null;
+        for (HeadFactory factory : List.copyOf(closedFactories)) {
+            try {
+                start(factory, started)
+                        .ifPresent(
+                                head ->
+                                        LOG.info(
+                                                "Now serving {}",
+                                                factory.ports().getFirst().description()));
+                closedFactories.remove(factory);
+            } catch (IOException e) {
+                failure = e;
+            }
+        }
+        watchers.forEach(watcher -> watcher.accept(addresses()));
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        if (closedFactories.size() < dataFactories.size()) {
+            LOG.info("Closing the listeners that need data replicas: other nodes have all of them");
+            stopDataHeads();
+            watchers.forEach(watcher -> watcher.accept(addresses()));
+        }
+    }
+
+    private synchronized void onStopping() {
+        context = null;
+        stopDataHeads();
+    }
+
+    private void stopDataHeads() {
+        closedFactories.clear();
+        closedFactories.addAll(dataFactories);
+        dataHeads.reversed().forEach(this::stop);
+        dataHeads.clear();
     }
 
     List<Endpoint> endpoints() {

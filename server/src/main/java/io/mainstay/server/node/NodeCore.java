@@ -1,7 +1,6 @@
 package io.mainstay.server.node;
 
 import io.mainstay.cli.VersionCommand;
-import io.mainstay.common.Check;
 import io.mainstay.common.NodeServices;
 import io.mainstay.kernel.cluster.AdvertisedPeerAddress;
 import io.mainstay.kernel.cluster.ClusterManager;
@@ -28,10 +27,12 @@ import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.PeerCalls;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.PeerRpcTransport;
+import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
 import io.mainstay.server.config.DataDirectoryValidator;
 import io.mainstay.server.config.NodeConfig;
+import io.mainstay.server.controller.LocalReplicaManager;
 import io.mainstay.server.controller.ReplacementReconciler;
 
 import org.jspecify.annotations.Nullable;
@@ -99,16 +100,7 @@ public record NodeCore(
             throws IOException {
         CloseableStack parts = new CloseableStack();
         try {
-            NodeCore core = open(config, services, parts, progress);
-            if (core == null) {
-                parts.close();
-                parts = new CloseableStack();
-                core =
-                        Check.present(
-                                open(config, services, parts, progress),
-                                "the node was reopened twice to acquire data replicas");
-            }
-            return core;
+            return open(config, services, parts, progress);
         } catch (IOException | RuntimeException e) {
             parts.close();
             throw e;
@@ -119,8 +111,7 @@ public record NodeCore(
         }
     }
 
-    /// @return `null` if the node must be reopened to host data replicas
-    private static @Nullable NodeCore open(
+    private static NodeCore open(
             NodeConfig config,
             NodeServices services,
             CloseableStack parts,
@@ -200,16 +191,13 @@ public record NodeCore(
         NodeCore core =
                 new NodeCore(
                         platform, journal, groups, services, List.copyOf(domains), cluster, parts);
-        return StartupRemovalGuard.runGuarded(
-                        cluster.removed(), () -> core.startDomains(config, placement, progress))
-                ? core
-                : null;
+        StartupRemovalGuard.runGuarded(
+                cluster.removed(), () -> core.startDomains(config, placement, progress));
+        return core;
     }
 
     /// Waits until the raft groups are in service, and starts the domains.
-    ///
-    /// @return false if the node must be reopened to host data replicas
-    private boolean startDomains(
+    private void startDomains(
             NodeConfig config, PlacementMachine placement, StartupProgressLogger progress)
             throws IOException, InterruptedException {
         StartupReadiness readiness = new StartupReadiness(groups, cluster);
@@ -231,15 +219,14 @@ public record NodeCore(
         if (cluster.members().byNode().size() < 2) {
             raiseFormatLevel(groups.meta(), placement);
         }
+        groups.limitFormatLevel(() -> placement.placement().level());
         if (config.values().isOn("cluster.replicas")
                 && groups.hosted(GroupKind.DATA).isEmpty()
                 && ReplacementReconciler.supportsReplicaMoves(placement.placement())
                 && cluster.isAmongFirstDataNodes(DATA_REPLICAS)) {
             LOG.info("Acquiring data replicas on this node");
-            groups.addDataReplicas(placement.placement().queues().groups());
-            return false;
+            LocalReplicaManager.addAll(groups, placement);
         }
-        groups.limitFormatLevel(() -> placement.placement().level());
         services.register(ClusterManager.class, cluster);
         services.register(PlacementMachine.class, placement);
         services.register(
@@ -250,14 +237,22 @@ public record NodeCore(
                                 CallKind.RPC,
                                 groups.nodeId(),
                                 () -> cluster.members().byNode().keySet())));
+        ServiceRuntime runtime =
+                new ServiceRuntime(
+                        groups::addReplicaListener,
+                        () -> placement.placement().queues().groups(),
+                        services.get(PeerRpc.class),
+                        platform.clock());
+        services.register(ServiceRuntime.class, runtime);
         for (Domain domain : domains) {
             progress.step("starting " + domain.name());
             parts.add(domain);
             domain.start(groups);
         }
+        parts.add(runtime);
+        runtime.start(platform.threads());
         RestoreMarker.complete(platform.disk(), domains);
         parts.add(() -> transferLeadership(groups));
-        return true;
     }
 
     private static List<StateMachine<?, ?>> machines(

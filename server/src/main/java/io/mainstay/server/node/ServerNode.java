@@ -58,6 +58,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
@@ -72,8 +73,6 @@ public final class ServerNode implements StartedNode {
     private final HeadManager heads = new HeadManager();
 
     private final CompletableFuture<String> shutdownRequested = new CompletableFuture<>();
-
-    private final CompletableFuture<String> restartRequested = new CompletableFuture<>();
 
     private ServerNode() {}
 
@@ -98,6 +97,7 @@ public final class ServerNode implements StartedNode {
             node.startHeads(config, core, tracing);
             core.domains().forEach(Domain::onListening);
             core.cluster().onStarted(node.addresses());
+            node.watchAddresses(core.cluster()::setListeners);
             core.cluster().removed().thenAccept(node.shutdownRequested::complete);
             LOG.info("node {} is ready: {}", config.nodeId(), node.addresses());
             return node;
@@ -303,7 +303,7 @@ public final class ServerNode implements StartedNode {
                                 core.groups(),
                                 placement,
                                 config.values().isOn("cluster.replicas"),
-                                restartRequested));
+                                heads));
         parts.add(
                 core.platform()
                         .threads()
@@ -363,13 +363,13 @@ public final class ServerNode implements StartedNode {
     }
 
     @Override
-    public CompletableFuture<String> shutdownRequested() {
-        return shutdownRequested;
+    public void watchAddresses(Consumer<Map<String, String>> listener) {
+        heads.watchAddresses(listener);
     }
 
     @Override
-    public CompletableFuture<String> restartRequested() {
-        return restartRequested;
+    public CompletableFuture<String> shutdownRequested() {
+        return shutdownRequested;
     }
 
     /// Stops the heads first, so that no client gets a response that the journal does not back.

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 final class StartupRemovalGuard {
 
     /// A part of startup that waits for other nodes.
-    interface StartupStep<T> {
-        T run() throws IOException, InterruptedException;
+    interface StartupStep {
+        void run() throws IOException, InterruptedException;
     }
 
     private @Nullable Thread startupThread = Thread.currentThread();
@@ -22,19 +22,17 @@ final class StartupRemovalGuard {
     ///
     /// @param removed completes with a user-facing message
     /// @throws NodeStartException with that message, regardless of the step's result
-    static <T> T runGuarded(CompletableFuture<String> removed, StartupStep<T> step)
+    static void runGuarded(CompletableFuture<String> removed, StartupStep step)
             throws IOException, InterruptedException {
         StartupRemovalGuard guard = new StartupRemovalGuard();
         removed.thenRun(guard::interrupt);
-        T result;
         try {
-            result = step.run();
+            step.run();
         } catch (IOException | InterruptedException | RuntimeException e) {
             guard.finish(removed);
             throw e;
         }
         guard.finish(removed);
-        return result;
     }
 
     private synchronized void interrupt() {

@@ -11,28 +11,26 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 class NodeRunnerTest {
 
     @TempDir Path directory;
 
     private static final class Fake implements StartedNode {
-        private final String url;
         private final CompletableFuture<String> shutdownRequested = new CompletableFuture<>();
-        private final CompletableFuture<String> restartRequested = new CompletableFuture<>();
-        private boolean closed;
-
-        Fake(String url) {
-            this.url = url;
-        }
+        private Consumer<Map<String, String>> watcher = _ -> {};
 
         @Override
         public Map<String, String> addresses() {
-            return Map.of("http", url);
+            return Map.of("http", "http://node:1");
+        }
+
+        @Override
+        public void watchAddresses(Consumer<Map<String, String>> listener) {
+            watcher = listener;
         }
 
         @Override
@@ -41,38 +39,28 @@ class NodeRunnerTest {
         }
 
         @Override
-        public CompletableFuture<String> restartRequested() {
-            return restartRequested;
-        }
-
-        @Override
-        public void close() {
-            closed = true;
-        }
+        public void close() {}
     }
 
     @Test
-    void nodeRestartsInTheSameProcessOnRequest() throws Exception {
-        List<Fake> started = new ArrayList<>();
+    void readyFileFollowsTheListenersUntilTheNodeShutsDown() throws Exception {
+        Fake node = new Fake();
         NodeRunner running =
                 new NodeRunner(
-                        config -> {
-                            assertThat(started).allMatch(before -> before.closed);
-                            started.add(new Fake("http://node:" + started.size()));
-                            if (started.size() == 2) {
-                                started.getLast().shutdownRequested.complete("it was taken out");
-                            }
-                            return started.getLast();
-                        },
+                        _ -> node,
                         ConfigLoader.load(
                                 null, Map.of("data.dir", directory.toString()), Map.of()));
         Path ready = directory.resolve("ready.json");
-        assertThat(running.start(ready)).containsEntry("http", "http://node:0");
-        started.getFirst().restartRequested.complete("it gets copies");
+
+        assertThat(running.start(ready)).containsEntry("http", "http://node:1");
+        assertThat(Files.readString(ready)).contains("http://node:1").doesNotContain("kafka");
+
+        node.watcher.accept(Map.of("http", "http://node:1", "kafka", "kafka://node:2"));
+        assertThat(Files.readString(ready)).contains("kafka://node:2");
+
+        node.shutdownRequested.complete("the node was removed");
         assertThatThrownBy(running::awaitShutdown)
                 .isInstanceOf(CliException.class)
-                .hasMessage("it was taken out");
-        assertThat(started).hasSize(2);
-        assertThat(Files.readString(ready)).contains("http://node:1");
+                .hasMessage("the node was removed");
     }
 }

@@ -9,10 +9,12 @@ import io.mainstay.kernel.group.SnapshotTransferFormats;
 import io.mainstay.kernel.peer.LinkFormats;
 import io.mainstay.kernel.peer.PeerFileFormats;
 import io.mainstay.kernel.rpc.RpcMethod;
+import io.mainstay.kernel.runtime.Query;
 import io.mainstay.messaging.queue.remote.SessionFormats;
 import io.mainstay.server.MainSources;
 import io.mainstay.server.backup.BackupFormats;
 import io.mainstay.server.health.NodeFormats;
+import io.mainstay.transactions.service.TransactionFormats;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -23,8 +25,8 @@ import java.util.List;
 
 /// Every format that is not a state machine's: peer frames, and values stored inside other formats.
 ///
-/// Package-private codecs are listed by a class in their own package. A `static` [RpcMethod] is
-/// found without being listed.
+/// Package-private codecs are listed by a class in their own package. A `static` [RpcMethod] or
+/// [Query] is found without being listed.
 final class PeerCatalog {
 
     private PeerCatalog() {}
@@ -58,6 +60,27 @@ final class PeerCatalog {
                                 "peer/call-" + call.number() + "-response",
                                 types[1],
                                 call.responseCodec()));
+            }
+        }
+        all.addAll(queries());
+        all.addAll(TransactionFormats.ALL);
+        return all;
+    }
+
+    private static List<GoldenFormat<?>> queries() throws Exception {
+        List<GoldenFormat<?>> all = new ArrayList<>();
+        for (Class<?> type : MainSources.classesThatMention("Query<")) {
+            for (Field field : type.getDeclaredFields()) {
+                if (Modifier.isStatic(field.getModifiers()) && field.getType() == Query.class) {
+                    field.setAccessible(true);
+                    Query<?, ?, ?> query = (Query<?, ?, ?>) field.get(null);
+                    Type[] types =
+                            ((ParameterizedType) field.getGenericType()).getActualTypeArguments();
+                    String name =
+                            "peer/query-%d-%d".formatted(query.machine().number(), query.number());
+                    all.add(format(name + "-request", types[1], query.requestCodec()));
+                    all.add(format(name + "-response", types[2], query.responseCodec()));
+                }
             }
         }
         return all;

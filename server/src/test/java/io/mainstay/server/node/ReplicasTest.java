@@ -40,6 +40,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// A node with a backlog grows into a cluster of three, and its queues survive its loss with the
@@ -177,18 +178,15 @@ class ReplicasTest {
                 .allMatch(group -> Set.copyOf(group.status().voters()).equals(Set.of(voters)));
     }
 
-    /// Restarts a node as an in-process restart does.
-    private NodeCore restart(String name) throws Exception {
-        cores.all().get(name).close();
-        return cores.restart(name, Map.of());
-    }
-
     /// Moves the replicas of `from` to `to`, which has none.
     ///
     /// @param voters the expected voters afterwards
     private void move(String from, String to, Integer... voters) throws Exception {
         NodeCore giving = cores.all().get(from);
-        int groups = giving.groups().hosted(GroupKind.DATA).size();
+        Set<Integer> ids =
+                giving.groups().hosted(GroupKind.DATA).stream()
+                        .map(RaftGroup::id)
+                        .collect(Collectors.toSet());
         ClusterManager cluster = giving.cluster();
         cluster.setReplicaPreference(
                         giving.groups().nodeId(), ClusterMember.ReplicaPreference.ELSEWHERE)
@@ -197,17 +195,17 @@ class ReplicasTest {
                         cores.all().get(to).groups().nodeId(),
                         ClusterMember.ReplicaPreference.WANTED)
                 .get(60, TimeUnit.SECONDS);
-        assertThat(giving.groups().removeDataReplicas()).as("nobody has them yet").isFalse();
-        cores.all().get(to).groups().addDataReplicas(groups);
-        NodeCore taking = restart(to);
-        assertThat(taking.groups().hosted(GroupKind.DATA)).hasSize(groups);
+        assertThat(giving.groups().removeReplicas(ids).get()).as("it is still a voter").isFalse();
+        NodeCore taking = cores.all().get(to);
+        assertThat(taking.groups().addReplicas(ids, ids.size()).get()).isTrue();
+        assertThat(taking.groups().hosted(GroupKind.DATA)).hasSameSizeAs(ids);
         await().atMost(TIMEOUT).until(() -> hasVoters(taking, voters) && hasVoters(giving, voters));
-        await().atMost(TIMEOUT).until(() -> giving.groups().removeDataReplicas());
-        assertThat(restart(from).groups().hosted(GroupKind.DATA)).isEmpty();
+        await().atMost(TIMEOUT).until(() -> giving.groups().removeReplicas(ids).get());
+        assertThat(giving.groups().hosted(GroupKind.DATA)).isEmpty();
     }
 
     /// The node that bootstrapped the cluster releases its replicas and later acquires them again,
-    /// without its old data.
+    /// without its old data and without a restart.
     @Test
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void replicasMoveToAnotherNodeAndBack() throws Exception {

@@ -19,11 +19,11 @@ import io.mainstay.gateway.route.RoutePlanError;
 import io.mainstay.gateway.route.Router;
 import io.mainstay.gateway.route.RouterBuilder;
 import io.mainstay.gateway.state.GatewayMachine;
-import io.mainstay.kernel.group.CommandBatcher;
-import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.runtime.CommandWriter;
+import io.mainstay.kernel.runtime.EncodedCommand;
+import io.mainstay.kernel.runtime.Result;
 import io.mainstay.platform.Threads;
 
 import org.slf4j.Logger;
@@ -53,7 +53,7 @@ public final class GatewayService implements Gateway {
     private record PendingChange(Done done, CompletableFuture<GatewayOutcome> future) {}
 
     private final GatewayMachine machine;
-    private final CommandBatcher<GatewayOutcome> commands;
+    private final CommandWriter<GatewayOutcome> commands;
     private final Threads threads;
     private final Map<String, RouteMetrics> metrics = new ConcurrentHashMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -68,9 +68,7 @@ public final class GatewayService implements Gateway {
     private GatewayService(Threads threads, RaftGroup meta, GatewayMachine machine) {
         this.machine = machine;
         this.threads = threads;
-        this.commands =
-                new CommandBatcher<>(
-                        meta, MachineId.ROUTES, MAX_PENDING_BYTES, new FailureOutcomes());
+        this.commands = new CommandWriter<>(meta, MachineId.ROUTES, MAX_PENDING_BYTES);
         this.router = buildRouter(PlanVersion.INITIAL, emptyRouter());
     }
 
@@ -254,11 +252,10 @@ public final class GatewayService implements Gateway {
                                     .formatted(bytes.remaining(), GatewayLimits.MAX_CHANGE_BYTES)));
             return;
         }
-        commands.submit(
-                GatewayCommandCodec.LEVEL,
-                bytes,
-                false,
-                outcome -> {
+        commands.write(
+                new EncodedCommand(GatewayCommandCodec.LEVEL, bytes, false),
+                result -> {
+                    GatewayOutcome outcome = outcomeOf(result);
                     if (outcome instanceof Done done) {
                         pendingChanges.add(new PendingChange(done, future));
                         scheduleRefresh();
@@ -268,16 +265,12 @@ public final class GatewayService implements Gateway {
                 });
     }
 
-    private static final class FailureOutcomes implements FailureReplyFactory<GatewayOutcome> {
-
-        @Override
-        public GatewayOutcome rejected(ProposalOutcome.Rejected refused) {
-            return Rejected.of(Reason.UNAVAILABLE, refused.reason() + ": " + refused.message());
-        }
-
-        @Override
-        public GatewayOutcome unknown(String message) {
-            return new Unknown(message);
-        }
+    private static GatewayOutcome outcomeOf(Result<GatewayOutcome> result) {
+        return switch (result) {
+            case Result.Applied<GatewayOutcome>(var outcome) -> outcome;
+            case Result.Rejected<GatewayOutcome>(var reason, String message) ->
+                    Rejected.of(Reason.UNAVAILABLE, reason + ": " + message);
+            case Result.Unknown<GatewayOutcome>(String message) -> new Unknown(message);
+        };
     }
 }

@@ -35,6 +35,10 @@ public interface TopicRecordAccess {
             List<Entry> records,
             Consumer<QueueSession.PublishOutcome> done);
 
+    /// Calls `done`, on any thread, once [#offsets] includes every record that was acknowledged
+    /// before. Also calls it if this node has no replica, or there is no leader to ask.
+    void catchUp(String topic, int partition, Runnable done);
+
     /// Returns the offsets of the partition's local replica, or `null` if this node has no replica.
     @Nullable Offsets offsets(String topic, int partition);
 

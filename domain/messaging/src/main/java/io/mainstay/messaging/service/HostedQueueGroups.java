@@ -32,10 +32,22 @@ final class HostedQueueGroups {
         }
     }
 
-    void register(Collection<HostedQueueGroup> all) {
-        Int2ObjectHashMap<HostedQueueGroup> byId = new Int2ObjectHashMap<>(32, 0.6f, false);
-        all.forEach(hostedGroup -> byId.put(hostedGroup.id(), hostedGroup));
+    synchronized void add(HostedQueueGroup added) {
+        Int2ObjectHashMap<HostedQueueGroup> byId = copyWithout(added.id());
+        byId.put(added.id(), added);
         groups = byId;
+    }
+
+    synchronized void remove(int group) {
+        groups = copyWithout(group);
+    }
+
+    private Int2ObjectHashMap<HostedQueueGroup> copyWithout(int group) {
+        Int2ObjectHashMap<HostedQueueGroup> byId = new Int2ObjectHashMap<>(32, 0.6f, false);
+        all().stream()
+                .filter(each -> each.id() != group)
+                .forEach(each -> byId.put(each.id(), each));
+        return byId;
     }
 
     /// Returns the group, or `null` if it has no replica on this node.

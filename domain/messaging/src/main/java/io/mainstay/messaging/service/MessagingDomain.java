@@ -14,6 +14,7 @@ import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.PeerCalls;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.TopicRecordAccess;
@@ -143,7 +144,12 @@ public final class MessagingDomain implements Domain {
         context.services()
                 .find(PeerCalls.class)
                 .ifPresent(calls -> connectToPeers(calls, groups.nodeId()));
-        if (!messaging.start(groups, service, topology::addWatcher, STARTUP_TIMEOUT)) {
+        if (!messaging.start(
+                context.services().get(ServiceRuntime.class),
+                groups,
+                service,
+                topology::addWatcher,
+                STARTUP_TIMEOUT)) {
             throw new IOException(
                     "Queues were not ready within "
                             + STARTUP_TIMEOUT.toSeconds()

@@ -3,11 +3,15 @@ package io.mainstay.messaging.service;
 import io.mainstay.common.Check;
 import io.mainstay.kernel.blocks.FileBlockStore;
 import io.mainstay.kernel.group.GroupInfo;
+import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.PeerCalls;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.runtime.ReplicatedService;
+import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.messaging.api.ClientConnections;
 import io.mainstay.messaging.api.DirectReplyForwarder;
 import io.mainstay.messaging.api.MessageCounts;
@@ -27,6 +31,7 @@ import io.mainstay.messaging.queue.leader.DispatcherContext;
 import io.mainstay.messaging.queue.leader.QueueDispatcher;
 import io.mainstay.messaging.queue.session.QueueGroupAccess;
 import io.mainstay.messaging.queue.session.RoutingQueueSession;
+import io.mainstay.messaging.queue.state.PublishReply;
 import io.mainstay.messaging.queue.state.QueueMachine;
 import io.mainstay.messaging.queue.state.QueueMemory;
 import io.mainstay.messaging.service.HostedQueueGroups.HostedQueueGroup;
@@ -42,12 +47,9 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -76,7 +78,12 @@ public final class MessagingService implements Messaging, AutoCloseable {
     private final long consumerTimeoutMs;
 
     private final QueueMemory memory = new QueueMemory(QUEUE_MEMORY_BYTES);
-    private final Map<Integer, QueueMachine> machines = new ConcurrentHashMap<>();
+    private final ReplicatedService<QueueMachine, PublishReply> queues =
+            ReplicatedService.builder(
+                            MachineId.QUEUES,
+                            MessagingService::storesQueues,
+                            group -> newMachine(group.id()))
+                    .build();
 
     private final HostedQueueGroups hosted = new HostedQueueGroups();
 
@@ -125,9 +132,13 @@ public final class MessagingService implements Messaging, AutoCloseable {
                 : "queue '%s' in vhost '%s'".formatted(view.name(), view.vhost());
     }
 
-    /// Returns the queue state machine of a raft group, creating it on first use.
-    public QueueMachine machineFor(GroupInfo group) {
-        return machines.computeIfAbsent(group.id(), this::newMachine);
+    private static boolean storesQueues(GroupInfo group) {
+        return group.isData() || group.kind().isNodeLocal();
+    }
+
+    /// Creates the queue state machine for a new replica of a raft group that stores queues.
+    public StateMachine<?, ?> machineFor(GroupInfo group) {
+        return ReplicatedService.machinesFor(group, List.of(queues)).getFirst();
     }
 
     private QueueMachine newMachine(int group) {
@@ -144,14 +155,13 @@ public final class MessagingService implements Messaging, AutoCloseable {
     /// @return false if the queues of the groups that this node leads were not ready within
     ///     `timeout`
     public boolean start(
+            ServiceRuntime runtime,
             RaftGroups all,
             Topology localTopology,
             Consumer<TopologyMachine.Watcher> registerWatcher,
             Duration timeout)
             throws InterruptedException {
         topology = localTopology;
-        List<RaftGroup> groups =
-                all.hosted().stream().filter(group -> machines.containsKey(group.id())).toList();
         all.removedGroupIds().forEach(this::deleteIndexFiles);
         readers = new WorkerPool(platform.threads(), "mainstay-reader", READER_THREADS);
         DispatcherContext context =
@@ -168,29 +178,75 @@ public final class MessagingService implements Messaging, AutoCloseable {
                         readers);
         ProposalBufferPool buffers = new ProposalBufferPool();
         UploadIdGenerator uploads = new UploadIdGenerator(platform.random().nextLong());
-        List<HostedQueueGroup> hostedGroups = new ArrayList<>();
-        for (RaftGroup group : groups) {
-            QueueDispatcher dispatcher =
-                    new QueueDispatcher(group, machineFor(group.info()), context);
-            TopologyReadBarrier readBarrier =
-                    new TopologyReadBarrier(
-                            all.meta(), group, router.leadershipListener(group.id(), dispatcher));
-            hostedGroups.add(
-                    new HostedQueueGroup(
-                            group,
-                            new QueueIngress(readBarrier, buffers, uploads),
-                            new QueueIngress(readBarrier, buffers, uploads),
-                            dispatcher,
-                            readBarrier));
-        }
-        hosted.register(hostedGroups);
+        RaftGroup meta = all.meta();
+        // Registers on the apply thread, so that no topology change is missed from this point on.
+        meta.execute(
+                () -> {
+                    topologyNotifier.initialize(localTopology.view());
+                    registerWatcher.accept(topologyNotifier);
+                },
+                () -> {});
+        queues.onReplica(
+                replica ->
+                        host(replica.group(), replica.machine(), meta, context, buffers, uploads));
+        queues.start(runtime);
         ticker.start(platform.threads());
-        CountDownLatch ready = new CountDownLatch(groups.size());
-        all.meta()
-                .execute(
-                        () -> attachListeners(groups, localTopology, registerWatcher, ready),
-                        () -> {});
+        List<HostedQueueGroup> initial = List.copyOf(hosted.all());
+        CountDownLatch ready = new CountDownLatch(initial.size());
+        // Queued after each group's listeners are attached, and after their first notification.
+        meta.execute(
+                () ->
+                        initial.forEach(
+                                each ->
+                                        each.group()
+                                                .execute(
+                                                        () ->
+                                                                each.readBarrier()
+                                                                        .whenReadyOrNotLeader(
+                                                                                ready::countDown),
+                                                        ready::countDown)),
+                () -> {});
         return ready.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /// Starts serving the queues of a local replica, and returns what stops that.
+    private AutoCloseable host(
+            RaftGroup group,
+            QueueMachine machine,
+            RaftGroup meta,
+            DispatcherContext context,
+            ProposalBufferPool buffers,
+            UploadIdGenerator uploads) {
+        QueueDispatcher dispatcher = new QueueDispatcher(group, machine, context);
+        TopologyReadBarrier readBarrier =
+                new TopologyReadBarrier(
+                        meta, group, router.leadershipListener(group.id(), dispatcher));
+        HostedQueueGroup hostedGroup =
+                new HostedQueueGroup(
+                        group,
+                        new QueueIngress(readBarrier, buffers, uploads),
+                        new QueueIngress(readBarrier, buffers, uploads),
+                        dispatcher,
+                        readBarrier);
+        hosted.add(hostedGroup);
+        Runnable listenToState =
+                () -> machine.setListener(group.isRemoved() ? null : dispatcher.newStateListener());
+        Runnable attach =
+                () -> {
+                    group.execute(listenToState, listenToState);
+                    group.addListener(readBarrier);
+                };
+        // Queued after the topology watcher is registered. Also attaches while a group is fenced.
+        meta.execute(attach, attach);
+        return () -> {
+            // While the node stops, the group still runs, and sessions still refer to it.
+            if (group.isRemoved()) {
+                hosted.remove(group.id());
+                machine.setListener(null);
+                router.onReplicaRemoved(hostedGroup);
+                ticker.drain(dispatcher);
+            }
+        };
     }
 
     /// Enables access to queues on other nodes, and serves their requests for this node's queues.
@@ -259,25 +315,6 @@ public final class MessagingService implements Messaging, AutoCloseable {
             LOG.warn(
                     "Failed to delete the queue index files of a raft group that was removed from this node",
                     e);
-        }
-    }
-
-    /// Runs on the apply thread, so that no topology change is missed from this point on.
-    private void attachListeners(
-            Collection<RaftGroup> groups,
-            Topology localTopology,
-            Consumer<TopologyMachine.Watcher> registerWatcher,
-            CountDownLatch ready) {
-        topologyNotifier.initialize(localTopology.view());
-        registerWatcher.accept(topologyNotifier);
-        for (RaftGroup group : groups) {
-            QueueDispatcher dispatcher = dispatcher(group.id());
-            machineFor(group.info()).setListener(dispatcher.newStateListener());
-            TopologyReadBarrier readBarrier = hosted.get(group.id()).readBarrier();
-            group.addListener(readBarrier);
-            // Queued after the listener's first notification.
-            group.execute(
-                    () -> readBarrier.whenReadyOrNotLeader(ready::countDown), ready::countDown);
         }
     }
 
@@ -352,6 +389,7 @@ public final class MessagingService implements Messaging, AutoCloseable {
 
     @Override
     public void close() {
+        queues.close();
         ticker.close();
         stats.close();
         if (orphanTicker != null) {

@@ -40,9 +40,9 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
     private final HostedQueueGroups hosted;
     private final Supplier<Topology> topology;
 
-    /// The raft groups whose [client writes][HostedQueueGroups.HostedQueueGroup#clientIngress] are
-    /// sent to the current leader, whichever node that is.
-    private final Set<Integer> forwardingGroups = ConcurrentHashMap.newKeySet();
+    /// The [entry points for clients][HostedQueueGroups.HostedQueueGroup#clientIngress] whose
+    /// writes are sent to the current leader, whichever node that is.
+    private final Set<QueueIngress> forwarding = ConcurrentHashMap.newKeySet();
 
     /// The term in which this node leads each group.
     private final Map<Integer, Integer> terms = new ConcurrentHashMap<>();
@@ -162,7 +162,11 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
 
     /// See [DispatcherContext#hasRemoteLeader].
     boolean hasRemoteLeader(int group) {
-        GroupStatus status = hosted.get(group).group().status();
+        HostedQueueGroup hostedGroup = hosted.find(group);
+        if (hostedGroup == null) {
+            return true;
+        }
+        GroupStatus status = hostedGroup.group().status();
         return status.role() == RaftGroup.Role.FOLLOWER && status.leader() != nodes.self();
     }
 
@@ -194,6 +198,11 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
                 && remote.awaitUnackedRecovery(group, terms.getOrDefault(group, 0), then);
     }
 
+    /// Called when this node has lost its replica of a group.
+    void onReplicaRemoved(HostedQueueGroup removed) {
+        forwarding.remove(removed.clientIngress());
+    }
+
     /// Ticks the remote sessions. Returns whether more work is due soon. Ticker thread only.
     boolean tick() {
         RemoteQueueService remote = remoteQueues;
@@ -211,7 +220,7 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
     /// that a leader change is transparent to clients.
     private void enableLeaderForwarding(HostedQueueGroup hostedGroup, RemoteQueueService remote) {
         int group = hostedGroup.id();
-        if (!isLocalOnly(group) && forwardingGroups.add(group)) {
+        if (!isLocalOnly(group) && forwarding.add(hostedGroup.clientIngress())) {
             hostedGroup.clientIngress().switchLog(remote.log(group));
         }
     }

@@ -69,8 +69,14 @@ final class TopicStreamConsumer implements QueueConsumer {
     // --- subscribing -----------------------------------------------------------------------------
 
     void start() {
+        // A replica that is catching up would deliver old records as the next ones.
         topics.ensureTopic(source.topic())
-                .thenAccept(error -> runOnEventLoop(() -> onTopicOpened(error)));
+                .thenAccept(
+                        error ->
+                                topics.catchUp(
+                                        source.topic(),
+                                        partition,
+                                        () -> runOnEventLoop(() -> onTopicOpened(error))));
     }
 
     private void onTopicOpened(String error) {
@@ -177,7 +183,11 @@ final class TopicStreamConsumer implements QueueConsumer {
         }
         Offsets current = topics.offsets(source.topic(), partition);
         if (current == null) {
-            cancelByServer("topic '%s' was deleted".formatted(source.topic()));
+            cancelByServer(
+                    topics.partitionCount(source.topic()) == 0
+                            ? "topic '%s' was deleted".formatted(source.topic())
+                            : "topic '%s' is no longer available on this node"
+                                    .formatted(source.topic()));
         } else if (fetchOffset < current.committedEnd()) {
             reading = true;
             topics.read(

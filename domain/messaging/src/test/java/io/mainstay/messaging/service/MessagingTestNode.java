@@ -14,12 +14,14 @@ import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.TcpPeerLink;
+import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
 import io.mainstay.messaging.api.TopologyOutcome.Done;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.topology.service.TopologyService;
 import io.mainstay.messaging.topology.state.TopologyMachine;
+import io.mainstay.platform.Clock;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
 
@@ -53,6 +55,7 @@ final class MessagingTestNode implements AutoCloseable {
     private final TcpPeerLink link;
     private final InetSocketAddress address;
     private final SegmentedJournal journal;
+    private final Clock clock;
     private @Nullable TopologyService topology;
     private boolean closed;
 
@@ -62,6 +65,7 @@ final class MessagingTestNode implements AutoCloseable {
         Platform platform = RealPlatform.at(directory.resolve("node-" + id));
         SlotMap slots = new SlotMap(1);
         machine = new TopologyMachine(() -> slots);
+        clock = platform.clock();
         link = new TcpPeerLink(platform.threads());
         address = link.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         journal = SegmentedJournal.open(new JournalConfig(16 << 20, 0), platform);
@@ -118,7 +122,14 @@ final class MessagingTestNode implements AutoCloseable {
                 link::isConnected,
                 Integer::toString,
                 TIMEOUT);
-        assertThat(messaging.start(groups, topology, machine::addWatcher, TIMEOUT)).isTrue();
+        assertThat(
+                        messaging.start(
+                                ServiceRuntime.standalone(groups, clock),
+                                groups,
+                                topology,
+                                machine::addWatcher,
+                                TIMEOUT))
+                .isTrue();
     }
 
     /// Makes another node a voter in all replicated raft groups.

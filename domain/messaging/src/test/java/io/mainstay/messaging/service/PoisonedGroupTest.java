@@ -10,6 +10,7 @@ import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
+import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
@@ -21,7 +22,6 @@ import io.mainstay.messaging.api.TopologyOutcome.Done;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.MessageProperties;
-import io.mainstay.messaging.queue.state.QueueMachine;
 import io.mainstay.messaging.topology.service.TopologyService;
 import io.mainstay.messaging.topology.state.TopologyMachine;
 import io.mainstay.platform.Platform;
@@ -87,7 +87,14 @@ class PoisonedGroupTest {
         assertThat(groups.awaitReady(TIMEOUT)).isTrue();
         topology = new TopologyService(groups.meta(), groups.nodeId(), machine);
         topology.boot().get(60, TimeUnit.SECONDS);
-        assertThat(messaging.start(groups, topology, machine::addWatcher, TIMEOUT)).isTrue();
+        assertThat(
+                        messaging.start(
+                                ServiceRuntime.standalone(groups, platform.clock()),
+                                groups,
+                                topology,
+                                machine::addWatcher,
+                                TIMEOUT))
+                .isTrue();
         session = messaging.openSession(eventLoop, "test");
     }
 
@@ -99,7 +106,7 @@ class PoisonedGroupTest {
         eventLoop.shutdown();
     }
 
-    private StateMachine<?, ?> poisonable(QueueMachine real) {
+    private StateMachine<?, ?> poisonable(StateMachine<?, ?> real) {
         return (StateMachine<?, ?>)
                 Proxy.newProxyInstance(
                         StateMachine.class.getClassLoader(),

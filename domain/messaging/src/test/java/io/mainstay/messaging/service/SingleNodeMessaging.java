@@ -11,6 +11,7 @@ import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
+import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
 import io.mainstay.messaging.api.TopologyOutcome.Done;
@@ -64,7 +65,14 @@ final class SingleNodeMessaging implements AutoCloseable {
         assertThat(groups.awaitReady(TIMEOUT)).isTrue();
         topology = new TopologyService(groups.meta(), groups.nodeId(), machine);
         topology.boot().get(60, TimeUnit.SECONDS);
-        assertThat(messaging.start(groups, topology, machine::addWatcher, TIMEOUT)).isTrue();
+        assertThat(
+                        messaging.start(
+                                ServiceRuntime.standalone(groups, platform.clock()),
+                                groups,
+                                topology,
+                                machine::addWatcher,
+                                TIMEOUT))
+                .isTrue();
     }
 
     QueueView declare(String name, boolean durable, Map<String, Object> arguments)

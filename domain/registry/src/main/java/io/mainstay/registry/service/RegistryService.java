@@ -2,16 +2,16 @@ package io.mainstay.registry.service;
 
 import io.mainstay.common.Check;
 import io.mainstay.common.NamespaceName;
-import io.mainstay.kernel.group.CommandBatcher;
-import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcTransport;
+import io.mainstay.kernel.runtime.CommandWriter;
+import io.mainstay.kernel.runtime.EncodedCommand;
+import io.mainstay.kernel.runtime.Result;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
 import io.mainstay.registry.api.ChangeOutcome;
@@ -65,7 +65,7 @@ import java.util.function.Consumer;
 /// The service registry of this node.
 ///
 /// ```
-/// change    → CommandBatcher → raft group → RegistryMachine
+/// change    → CommandWriter → raft group → RegistryMachine
 ///           → LeaseTable, RegistryViews → response
 /// heartbeat → LeaseTable
 /// ticker    → EvictionDecider → evictions, proposed as changes
@@ -75,19 +75,6 @@ import java.util.function.Consumer;
 public final class RegistryService implements ServiceRegistry, AutoCloseable {
     private static final Duration TICK_INTERVAL = Duration.ofMillis(EvictionDecider.TICK_MS);
     private static final Duration PRUNE_INTERVAL = Duration.ofSeconds(30);
-
-    private static final FailureReplyFactory<ChangeOutcome> FAILURE_MAPPER =
-            new FailureReplyFactory<>() {
-                @Override
-                public ChangeOutcome rejected(ProposalOutcome.Rejected refused) {
-                    return new Rejected(Reason.UNAVAILABLE, refused.message());
-                }
-
-                @Override
-                public ChangeOutcome unknown(String message) {
-                    return new ChangeOutcome.Unknown(message);
-                }
-            };
 
     /// The raft group that stores the protection switch.
     static final int PROTECTION_GROUP = GroupKind.SERVICES.id(1);
@@ -108,7 +95,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     private final Map<Integer, RegistryMachine> machines = new ConcurrentHashMap<>();
     private final List<Threads.Handle> running = new ArrayList<>();
     private volatile @Nullable LeaseRpcService leaseRpc;
-    private volatile Map<Integer, CommandBatcher<ChangeOutcome>> batchers = Map.of();
+    private volatile Map<Integer, CommandWriter<ChangeOutcome>> writers = Map.of();
 
     private RegistryService(
             Platform platform, RegistryGroups groups, RegistryConfig config, InstanceProbe probe) {
@@ -201,16 +188,15 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
                                 groups.group(groups.groupOf(name.namespace(), name.service()))
                                         .status()
                                         .leader());
-        Check.that(batchers.isEmpty(), "The registry is already started");
-        Map<Integer, CommandBatcher<ChangeOutcome>> created = new HashMap<>();
+        Check.that(writers.isEmpty(), "The registry is already started");
+        Map<Integer, CommandWriter<ChangeOutcome>> created = new HashMap<>();
         for (RaftGroup group : groups.all()) {
             created.put(
                     group.id(),
-                    new CommandBatcher<>(
-                            group, MachineId.REGISTRY, config.maxPendingBytes(), FAILURE_MAPPER));
+                    new CommandWriter<>(group, MachineId.REGISTRY, config.maxPendingBytes()));
             group.addListener(leadershipListener(group.id()));
         }
-        batchers = Map.copyOf(created);
+        writers = Map.copyOf(created);
         Threads threads = platform.threads();
         pushThread.start(threads, pushEngine);
         running.add(
@@ -406,27 +392,32 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     /// moved.
     private void proposeEviction(RegistryCommand.Evict evict, Consumer<ChangeOutcome> done) {
         int group = groups.groupOf(evict.key().namespace(), evict.key().service());
-        CommandBatcher<ChangeOutcome> batcher = batchers.get(group);
-        if (batcher == null) {
+        CommandWriter<ChangeOutcome> writer = writers.get(group);
+        if (writer == null) {
             done.accept(new Rejected(Reason.UNAVAILABLE, "The registry is starting; try again."));
             return;
         }
-        batcher.proposeFreeing(
-                RegistryCommandCodec.VERSION, RegistryCommandCodec.encode(evict), done);
+        writer.writeAsLeader(encode(evict, true), result -> done.accept(outcomeOf(result)));
     }
 
     private void submit(
             int group, RegistryCommand command, boolean freesSpace, Consumer<ChangeOutcome> done) {
-        CommandBatcher<ChangeOutcome> batcher = batchers.get(group);
-        if (batcher == null) {
+        CommandWriter<ChangeOutcome> writer = writers.get(group);
+        if (writer == null) {
             done.accept(new Rejected(Reason.UNAVAILABLE, "The registry is starting; try again."));
             return;
         }
-        batcher.submit(
-                RegistryCommandCodec.VERSION,
-                RegistryCommandCodec.encode(command),
-                freesSpace,
-                done);
+        writer.write(encode(command, freesSpace), result -> done.accept(outcomeOf(result)));
+    }
+
+    private static EncodedCommand encode(RegistryCommand command, boolean freesSpace) {
+        return new EncodedCommand(
+                RegistryCommandCodec.VERSION, RegistryCommandCodec.encode(command), freesSpace);
+    }
+
+    private static ChangeOutcome outcomeOf(Result<ChangeOutcome> result) {
+        return result.orElse(
+                message -> new Rejected(Reason.UNAVAILABLE, message), ChangeOutcome.Unknown::new);
     }
 
     @Override

@@ -12,7 +12,6 @@ public interface AclStore {
 
     /// Adds and removes ACLs atomically. Adding an existing ACL or removing a missing one is not an
     /// error.
-    ///
-    /// @return an empty string once this node has applied the change, otherwise an error message
-    CompletableFuture<String> change(Collection<KafkaAcl> added, Collection<KafkaAcl> removed);
+    CompletableFuture<SettingsOutcome> change(
+            Collection<KafkaAcl> added, Collection<KafkaAcl> removed);
 }

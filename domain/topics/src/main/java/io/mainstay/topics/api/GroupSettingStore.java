@@ -15,8 +15,7 @@ public interface GroupSettingStore {
     Map<String, String> overrides(String group);
 
     /// @param changes a `null` value restores the default
-    /// @return an empty string once this node has applied the change, otherwise an error message
-    CompletableFuture<String> change(String group, Map<String, @Nullable String> changes);
+    CompletableFuture<SettingsOutcome> change(String group, Map<String, @Nullable String> changes);
 
     /// Returns the effective value: the group's override, or the default.
     default String value(String group, GroupSetting setting) {

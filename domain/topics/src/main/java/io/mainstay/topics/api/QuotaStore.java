@@ -14,9 +14,7 @@ public interface QuotaStore {
     QuotaSet current();
 
     /// Applies the changes atomically.
-    ///
-    /// @return an empty string once this node has applied them, otherwise an error message
-    CompletableFuture<String> change(List<Change> changes);
+    CompletableFuture<SettingsOutcome> change(List<Change> changes);
 
     /// @param value greater than 0; `null` removes the quota
     record Change(QuotaEntity entity, QuotaKind kind, @Nullable Double value) {}

@@ -52,6 +52,10 @@ public interface TopicStore {
     /// briefly.
     @Nullable PartitionOffsets localOffsets(TopicView topic, int partition);
 
+    /// Calls `done`, on any thread, once the partition's local replica has every record that was
+    /// acknowledged before. Also calls it if there is no such replica, or no leader to ask.
+    void catchUp(TopicView topic, int partition, Runnable done);
+
     /// Validates and appends one record batch in Kafka's producer format. One caller's batches for
     /// a partition get their offsets in call order.
     ///

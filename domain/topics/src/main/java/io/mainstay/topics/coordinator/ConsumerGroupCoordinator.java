@@ -2,6 +2,8 @@ package io.mainstay.topics.coordinator;
 
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.runtime.LeaderContext;
+import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
@@ -29,10 +31,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
 /// Runs Kafka's group coordinator for the partitions of [#TOPIC] that this node leads.
@@ -51,12 +52,15 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
     private static final Duration TICK = Duration.ofMillis(20);
     private static final Duration IDLE_TICK = Duration.ofMillis(CoordinatorTimer.IDLE_POLL_MS);
     private static final long BACKOFF_MS = 20;
-    private static final int NOT_LEADER = -1;
 
     private final TopicStore topicStore;
     private final TransactionStateStore transactions;
     private final CoordinatorPartitions coordinatorPartitions;
-    private final Map<Integer, Replica> replicas = new TreeMap<>();
+
+    /// The raft groups that this node leads, by id.
+    private final Map<Integer, LeaderContext<ConsumerGroupsMachine, Boolean>> ledGroups =
+            new ConcurrentHashMap<>();
+
     private final List<GroupCoordinatorPartition> partitions = new ArrayList<>();
     private final CoordinatorTimer timer;
     private final CoordinatorEventQueue events;
@@ -74,42 +78,15 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
     private volatile boolean mirrorsToTopic;
     private long imageVersion;
 
-    /// The raft groups of this node.
-    ///
-    /// @param data the data groups with a local replica
-    /// @param machines the state machine of each data group, by raft group id
+    /// The replicated state that the coordinator uses.
     public record Storage(
-            RaftGroup meta, List<RaftGroup> data, IntFunction<ConsumerGroupsMachine> machines) {}
+            RaftGroup meta, ReplicatedService<ConsumerGroupsMachine, Boolean> tables) {}
 
     /// The coordinator's threads. Each runs its tasks in order, one at a time.
     ///
     /// @param events handles requests; an offset commit takes microseconds on it
     /// @param background loads partitions, and computes the assignments of large groups
     public record Executors(Executor events, Executor background) {}
-
-    /// This node's replica of a raft group.
-    private final class Replica implements RaftGroup.LeadershipListener {
-        private final RaftGroup group;
-        private final ConsumerGroupsMachine machine;
-        private volatile int term = NOT_LEADER;
-
-        Replica(RaftGroup group, ConsumerGroupsMachine machine) {
-            this.group = group;
-            this.machine = machine;
-        }
-
-        @Override
-        public void onLeadershipGained(int newTerm) {
-            term = newTerm;
-            events.execute(ConsumerGroupCoordinator.this::updateLeadership);
-        }
-
-        @Override
-        public void onLeadershipLost(int oldTerm) {
-            term = NOT_LEADER;
-            events.execute(ConsumerGroupCoordinator.this::updateLeadership);
-        }
-    }
 
     /// Starts the coordinator. The raft groups must be running.
     ///
@@ -182,10 +159,16 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
                                     .thenAccept(done));
         }
         service().startup(() -> PARTITIONS);
-        for (RaftGroup group : storage.data) {
-            replicas.put(group.id(), new Replica(group, storage.machines.apply(group.id())));
-        }
-        replicas.values().forEach(replica -> replica.group.addListener(replica));
+        storage.tables.onLeader(
+                leader -> {
+                    int group = leader.replica().id();
+                    ledGroups.put(group, leader);
+                    events.execute(this::updateLeadership);
+                    return () -> {
+                        ledGroups.remove(group, leader);
+                        events.execute(this::updateLeadership);
+                    };
+                });
         Threads.Ticker ticking =
                 platform.threads()
                         .every("mainstay-consumer-groups-timer", TICK, IDLE_TICK, this::tick);
@@ -266,17 +249,19 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
         mirrorsToTopic = transactions.supportsNumberedTransactions();
         TopicView topic = knownTopics.topic(TOPIC);
         for (int i = 0; topic != null && i < Math.min(PARTITIONS, topic.partitions()); i++) {
-            Replica replica = replicas.get(topic.raftGroups().get(i));
-            int term = replica == null ? NOT_LEADER : replica.term;
+            var leader = ledGroups.get(topic.raftGroups().get(i));
             long mirrorPartition =
                     mirrorsToTopic ? topic.partitionId(i) : CoordinatorWriteQueue.NO_MIRROR;
             partitions
                     .get(i)
                     .onLeadership(
-                            replica == null || term == NOT_LEADER
+                            leader == null
                                     ? null
                                     : new Leadership(
-                                            replica.group, replica.machine, term, mirrorPartition));
+                                            leader.replica().group(),
+                                            leader.replica().machine(),
+                                            leader.term(),
+                                            mirrorPartition));
         }
     }
 

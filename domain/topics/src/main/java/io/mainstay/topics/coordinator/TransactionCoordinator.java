@@ -4,7 +4,6 @@ import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
 import io.mainstay.topics.api.ProducerTransactions;
 import io.mainstay.topics.command.ProducerTransactionCommand;
-import io.mainstay.topics.coordinator.TransactionStateStore.Replica;
 import io.mainstay.topics.view.ProducerTransactionView;
 
 import org.apache.kafka.common.record.internal.ControlRecordType;
@@ -209,7 +208,7 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
     @Override
     public List<TransactionDescription> list() {
         return store.ledReplicas().stream()
-                .flatMap(replica -> replica.machine.producers().stream())
+                .flatMap(replica -> replica.machine().producers().stream())
                 .map(TransactionCoordinator::describe)
                 .toList();
     }
@@ -240,9 +239,9 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
 
     /// Aborts transactions that have timed out, and resumes those that are decided.
     private void tick() {
-        for (Replica replica : store.ledReplicas()) {
-            long state = replica.group.timeMs();
-            for (ProducerTransactionView view : replica.machine.producers()) {
+        for (var replica : store.ledReplicas()) {
+            long state = replica.group().timeMs();
+            for (ProducerTransactionView view : replica.machine().producers()) {
                 if (view.state() == State.OPEN && state - view.sinceMs() > view.timeoutMs()) {
                     ProducerTransactionCommand abort =
                             store.supportsNumberedTransactions()

@@ -1,10 +1,11 @@
 package io.mainstay.topics.coordinator;
 
-import io.mainstay.kernel.group.CommandBatcher;
-import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
 import io.mainstay.kernel.group.FormatLevel;
-import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.runtime.EncodedCommand;
+import io.mainstay.kernel.runtime.Replica;
+import io.mainstay.kernel.runtime.ReplicatedService;
+import io.mainstay.kernel.runtime.Result;
 import io.mainstay.topics.api.ProducerTransactions.Done;
 import io.mainstay.topics.api.ProducerTransactions.Outcome;
 import io.mainstay.topics.api.ProducerTransactions.Producer;
@@ -19,15 +20,10 @@ import io.mainstay.topics.view.ProducerTransactionView;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 
 /// Reads and changes the replicated state of producer transactions, whichever node leads its raft
@@ -36,68 +32,23 @@ import java.util.function.IntSupplier;
 public final class TransactionStateStore {
 
     private static final int PARTITIONS = ConsumerGroupCoordinator.PARTITIONS;
-    private static final long MAX_PENDING_BYTES = 8L << 20;
     private static final Outcome UNAVAILABLE = new Rejected(Reason.UNAVAILABLE);
 
     private final TopicStore topicStore;
     private final CoordinatorPartitions coordinatorPartitions;
     private final IntSupplier formatLevel;
-    private final Map<Integer, Replica> replicas = new TreeMap<>();
+    private final ReplicatedService<ProducerTransactionsMachine, Outcome> service;
 
-    /// This node's replica of a raft group.
-    static final class Replica implements RaftGroup.LeadershipListener {
-        final RaftGroup group;
-        final ProducerTransactionsMachine machine;
-        private final CommandBatcher<Outcome> commands;
-        private volatile boolean isLeader;
-
-        Replica(RaftGroup group, ProducerTransactionsMachine machine) {
-            this.group = group;
-            this.machine = machine;
-            this.commands =
-                    new CommandBatcher<>(
-                            group, MachineId.PRODUCERS, MAX_PENDING_BYTES, new FailureMapper());
-        }
-
-        @Override
-        public void onLeadershipGained(int term) {
-            isLeader = true;
-        }
-
-        @Override
-        public void onLeadershipLost(int term) {
-            isLeader = false;
-        }
-    }
-
-    private static final class FailureMapper implements FailureReplyFactory<Outcome> {
-        @Override
-        public Outcome rejected(io.mainstay.kernel.group.ProposalOutcome.Rejected rejected) {
-            return UNAVAILABLE;
-        }
-
-        @Override
-        public Outcome unknown(String message) {
-            return UNAVAILABLE;
-        }
-    }
-
-    /// @param groups the data groups with a replica on this node
     /// @param formatLevel the cluster's [FormatLevel]
     public TransactionStateStore(
-            List<RaftGroup> groups,
+            ReplicatedService<ProducerTransactionsMachine, Outcome> service,
             TopicStore topicStore,
-            IntFunction<ProducerTransactionsMachine> machines,
             IntSupplier formatLevel) {
         this.topicStore = topicStore;
         this.coordinatorPartitions =
                 new CoordinatorPartitions(topicStore, TransactionCoordinator.TOPIC, PARTITIONS);
         this.formatLevel = formatLevel;
-        for (RaftGroup group : groups) {
-            Replica replica = new Replica(group, machines.apply(group.id()));
-            replicas.put(group.id(), replica);
-            group.addListener(replica);
-        }
+        this.service = service;
     }
 
     CoordinatorPartitions coordinatorPartitions() {
@@ -110,32 +61,32 @@ public final class TransactionStateStore {
         return formatLevel.getAsInt() >= FormatLevel.V0_3;
     }
 
-    private @Nullable Replica replicaOf(String name) {
-        return replicas.get(
+    private @Nullable Replica<ProducerTransactionsMachine, Outcome> replicaOf(String name) {
+        return service.local(
                 coordinatorPartitions.raftGroupOf(
                         topicStore.topics(), coordinatorPartitions.partitionOf(name)));
     }
 
     /// Whether this node is the coordinator of a transactional id.
     boolean isCoordinator(String name) {
-        Replica replica = replicaOf(name);
-        return replica != null && replica.isLeader;
+        var replica = replicaOf(name);
+        return replica != null && replica.isLeader();
     }
 
-    List<Replica> ledReplicas() {
-        return replicas.values().stream().filter(replica -> replica.isLeader).toList();
+    List<Replica<ProducerTransactionsMachine, Outcome>> ledReplicas() {
+        return service.locals().stream().filter(Replica::isLeader).toList();
     }
 
     /// The state of a transactional id in the local replica, which may lag.
     public @Nullable ProducerTransactionView local(String name) {
-        Replica replica = replicaOf(name);
-        return replica == null ? null : replica.machine.producer(name);
+        var replica = replicaOf(name);
+        return replica == null ? null : replica.machine().producer(name);
     }
 
     /// Looks up the local state by producer id.
     @Nullable ProducerTransactionView local(long producerId) {
-        for (Replica replica : replicas.values()) {
-            ProducerTransactionView view = replica.machine.producer(producerId);
+        for (var replica : service.locals()) {
+            ProducerTransactionView view = replica.machine().producer(producerId);
             if (view != null) {
                 return view;
             }
@@ -152,28 +103,27 @@ public final class TransactionStateStore {
     /// Proposes a command of the transaction coordinator. It is never forwarded to a later leader,
     /// where it could take effect after the producer's retry, in the next transaction.
     CompletableFuture<Outcome> propose(ProducerTransactionCommand command) {
-        return write(
-                command,
-                (commands, reply) -> {
-                    ByteBuffer bytes = ProducerTransactionCommand.encode(command);
-                    if (command.endsTransaction()) {
-                        commands.proposeFreeing(command.level(), bytes, reply);
-                    } else {
-                        commands.propose(command.level(), bytes, reply);
-                    }
-                });
+        return write(command, true);
     }
 
     /// Completes when the command is applied on this node.
-    private CompletableFuture<Outcome> write(
-            ProducerTransactionCommand command,
-            BiConsumer<CommandBatcher<Outcome>, Consumer<Outcome>> send) {
-        Replica replica = replicaOf(command.name());
+    private CompletableFuture<Outcome> write(ProducerTransactionCommand command, boolean asLeader) {
+        var replica = replicaOf(command.name());
         if (replica == null) {
             return CompletableFuture.completedFuture(UNAVAILABLE);
         }
+        EncodedCommand encoded =
+                new EncodedCommand(
+                        command.level(),
+                        ProducerTransactionCommand.encode(command),
+                        command.endsTransaction());
         CompletableFuture<Outcome> reply = new CompletableFuture<>();
-        send.accept(replica.commands, reply::complete);
+        Consumer<Result<Outcome>> done = result -> reply.complete(result.orElse(UNAVAILABLE));
+        if (asLeader) {
+            replica.writeAsLeader(encoded, done);
+        } else {
+            replica.write(encoded, done);
+        }
         return reply;
     }
 
@@ -199,22 +149,13 @@ public final class TransactionStateStore {
         String name = write.transactionalId();
         if (write.addsPartition()) {
             // Forwarding is safe: the epoch is valid for this transaction only.
-            ProducerTransactionCommand add =
-                    addPartitionsCommand(name, producer, partitions, groups);
-            return write(
-                    add,
-                    (commands, reply) ->
-                            commands.submit(
-                                    add.level(),
-                                    ProducerTransactionCommand.encode(add),
-                                    false,
-                                    reply));
+            return write(addPartitionsCommand(name, producer, partitions, groups), false);
         }
-        Replica replica = replicaOf(name);
+        var replica = replicaOf(name);
         if (replica == null) {
             return CompletableFuture.completedFuture(UNAVAILABLE);
         }
-        return awaitCaughtUp(replica.group)
+        return awaitCaughtUp(replica.group())
                 .thenApply(
                         current ->
                                 current
@@ -247,12 +188,16 @@ public final class TransactionStateStore {
     /// @return false if that cannot be confirmed now
     public CompletableFuture<Boolean> awaitCaughtUp(long producerId) {
         List<CompletableFuture<Boolean>> reads = new ArrayList<>();
-        for (Replica replica : replicas.values()) {
-            if (replica.machine.producer(producerId) != null) {
-                return awaitCaughtUp(replica.group);
+        for (var replica : service.locals()) {
+            if (replica.machine().producer(producerId) != null) {
+                return awaitCaughtUp(replica.group());
             }
         }
-        replicas.values().forEach(replica -> reads.add(awaitCaughtUp(replica.group)));
+        if (!service.hostsAllDataGroups()) {
+            // The producer may be known only to a raft group on other nodes.
+            return CompletableFuture.completedFuture(false);
+        }
+        service.locals().forEach(replica -> reads.add(awaitCaughtUp(replica.group())));
         return allTrue(reads);
     }
 

@@ -1,11 +1,13 @@
 package io.mainstay.topics.service;
 
-import io.mainstay.kernel.group.CommandBatcher;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.runtime.CommandWriter;
+import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.topics.api.AclSet;
 import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.KafkaAcl;
+import io.mainstay.topics.api.SettingsOutcome;
 import io.mainstay.topics.command.AclCommand;
 import io.mainstay.topics.state.AclsMachine;
 
@@ -20,13 +22,11 @@ final class AclService implements AclStore {
     private static final long MAX_PENDING_BYTES = 4L << 20;
 
     private final AclsMachine machine;
-    private final CommandBatcher<String> changes;
+    private final CommandWriter<String> changes;
 
     AclService(RaftGroup meta, AclsMachine machine) {
         this.machine = machine;
-        this.changes =
-                new CommandBatcher<>(
-                        meta, MachineId.ACLS, MAX_PENDING_BYTES, new ErrorMessageMapper());
+        this.changes = new CommandWriter<>(meta, MachineId.ACLS, MAX_PENDING_BYTES);
     }
 
     @Override
@@ -35,14 +35,15 @@ final class AclService implements AclStore {
     }
 
     @Override
-    public CompletableFuture<String> change(
+    public CompletableFuture<SettingsOutcome> change(
             Collection<KafkaAcl> added, Collection<KafkaAcl> removed) {
-        CompletableFuture<String> result = new CompletableFuture<>();
-        changes.submit(
-                AclCommand.LEVEL,
-                new AclCommand(List.copyOf(added), List.copyOf(removed)).encode(),
-                !removed.isEmpty(),
-                result::complete);
+        CompletableFuture<SettingsOutcome> result = new CompletableFuture<>();
+        changes.write(
+                new EncodedCommand(
+                        AclCommand.LEVEL,
+                        new AclCommand(List.copyOf(added), List.copyOf(removed)).encode(),
+                        !removed.isEmpty()),
+                reply -> result.complete(SettingsOutcomes.of(reply)));
         return result;
     }
 }

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/// Looks up the client endpoints that the other nodes registered with the cluster at startup.
+/// Looks up the client endpoints that the other nodes registered with the cluster.
 ///
 /// @param cluster present once the raft groups are running
 record BrokerDirectory(Supplier<Optional<ClusterManager>> cluster, int self) {

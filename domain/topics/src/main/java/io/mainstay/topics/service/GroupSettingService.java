@@ -1,10 +1,12 @@
 package io.mainstay.topics.service;
 
-import io.mainstay.kernel.group.CommandBatcher;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.runtime.CommandWriter;
+import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.topics.api.GroupSetting;
 import io.mainstay.topics.api.GroupSettingStore;
+import io.mainstay.topics.api.SettingsOutcome;
 import io.mainstay.topics.command.GroupSettingCommand;
 import io.mainstay.topics.state.GroupSettingsMachine;
 
@@ -21,16 +23,11 @@ final class GroupSettingService implements GroupSettingStore {
     private static final long MAX_PENDING_BYTES = 4L << 20;
 
     private final GroupSettingsMachine machine;
-    private final CommandBatcher<String> changes;
+    private final CommandWriter<String> changes;
 
     GroupSettingService(RaftGroup meta, GroupSettingsMachine machine) {
         this.machine = machine;
-        this.changes =
-                new CommandBatcher<>(
-                        meta,
-                        MachineId.GROUP_SETTINGS,
-                        MAX_PENDING_BYTES,
-                        new ErrorMessageMapper());
+        this.changes = new CommandWriter<>(meta, MachineId.GROUP_SETTINGS, MAX_PENDING_BYTES);
     }
 
     @Override
@@ -39,17 +36,19 @@ final class GroupSettingService implements GroupSettingStore {
     }
 
     @Override
-    public CompletableFuture<String> change(String group, Map<String, @Nullable String> updates) {
+    public CompletableFuture<SettingsOutcome> change(
+            String group, Map<String, @Nullable String> updates) {
         String error = GroupSetting.validate(updates);
         if (error != null) {
-            return CompletableFuture.completedFuture(error);
+            return CompletableFuture.completedFuture(new SettingsOutcome.Invalid(error));
         }
-        CompletableFuture<String> result = new CompletableFuture<>();
-        changes.submit(
-                GroupSettingCommand.LEVEL,
-                new GroupSettingCommand(group, new TreeMap<>(updates)).encode(),
-                false,
-                result::complete);
+        CompletableFuture<SettingsOutcome> result = new CompletableFuture<>();
+        changes.write(
+                new EncodedCommand(
+                        GroupSettingCommand.LEVEL,
+                        new GroupSettingCommand(group, new TreeMap<>(updates)).encode(),
+                        false),
+                reply -> result.complete(SettingsOutcomes.of(reply)));
         return result;
     }
 }

@@ -29,6 +29,8 @@ final class MinInSyncGuard {
     /// Committed writes in log order. Guarded by itself.
     private final Deque<Pending> pending = new ArrayDeque<>();
 
+    private volatile boolean closed;
+
     private record Pending(
             int replicas,
             int term,
@@ -104,13 +106,21 @@ final class MinInSyncGuard {
                     return;
                 }
                 replicated = isReplicated(first);
-                if (!replicated && clock.nanoTime() - first.sinceNanos() < TIMEOUT_NANOS) {
+                if (!replicated
+                        && !closed
+                        && clock.nanoTime() - first.sinceNanos() < TIMEOUT_NANOS) {
                     return;
                 }
                 pending.removeFirst();
             }
             first.done().accept(replicated ? first.outcome() : notEnoughReplicas(first.replicas()));
         }
+    }
+
+    /// Completes the pending writes, because the replica has stopped.
+    void close() {
+        closed = true;
+        poll();
     }
 
     private boolean isReplicated(Pending write) {

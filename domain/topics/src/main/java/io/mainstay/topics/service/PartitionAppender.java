@@ -1,7 +1,6 @@
 package io.mainstay.topics.service;
 
 import io.mainstay.common.Check;
-import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.platform.Platform;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.AppendOutcome.Reason;
@@ -22,15 +21,13 @@ import io.mainstay.topics.state.TopicsMachine;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /// The write path of partitions. Checks `min.insync.replicas`, validates the batch and admits its
 /// producer, and then proposes the batch to the partition's raft group. Also writes transaction
-/// markers. Thread-safe once all groups are added.
+/// markers. Thread-safe.
 final class PartitionAppender {
 
     private final Platform platform;
@@ -38,7 +35,6 @@ final class PartitionAppender {
     private final PartitionGroupLookup partitions;
     private final ReplicaTracker replicas;
     private final BatchValidationQueue validation;
-    private final Map<Integer, MinInSyncGuard> guards = new TreeMap<>();
     private volatile @Nullable ProducerAppendHandler producers;
 
     PartitionAppender(
@@ -52,18 +48,6 @@ final class PartitionAppender {
         this.partitions = partitions;
         this.replicas = replicas;
         this.validation = validation;
-    }
-
-    /// Registers a local raft group. Call it for each group before the first append.
-    void addGroup(RaftGroup group) {
-        MinInSyncGuard guard = new MinInSyncGuard(group, platform.clock());
-        guards.put(group.id(), guard);
-        group.followerAcks().listen(guard::poll);
-    }
-
-    /// Polls each [MinInSyncGuard]. Called periodically.
-    void pollInSyncGuards() {
-        guards.values().forEach(MinInSyncGuard::poll);
     }
 
     /// Must be called before the first [#append].
@@ -90,10 +74,11 @@ final class PartitionAppender {
                                 then,
                                 (valid, stored) ->
                                         appendValid(topic, partition, valid, transaction, stored));
-        if (partitions.ledGroup(topic, partition) == null) {
+        PartitionRaftGroup group = partitions.ledGroup(topic, partition);
+        if (group == null) {
             done.accept(notLeaderRejection(topic, partition));
         } else if (minInSync) {
-            appendWithMinInSync(topic, partition, write, done);
+            appendWithMinInSync(group, topic, partition, write, done);
         } else {
             write.accept(done);
         }
@@ -108,6 +93,7 @@ final class PartitionAppender {
             done.accept(notLeaderRejection(topic, partition));
         } else {
             appendWithMinInSync(
+                    group,
                     topic,
                     partition,
                     then ->
@@ -165,13 +151,12 @@ final class PartitionAppender {
     }
 
     private void appendWithMinInSync(
+            PartitionRaftGroup group,
             TopicView topic,
             int partition,
             Consumer<Consumer<AppendOutcome>> write,
             Consumer<AppendOutcome> done) {
-        Check.present(
-                        guards.get(topic.raftGroups().get(partition)),
-                        "The partition's raft group is not hosted on this node")
+        group.inSyncGuard()
                 .append(topic, () -> replicas.inSyncReplicas(topic, partition).size(), write, done);
     }
 

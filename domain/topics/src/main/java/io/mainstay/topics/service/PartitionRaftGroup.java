@@ -6,6 +6,8 @@ import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.runtime.Replica;
+import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.AppendOutcome.Reason;
 import io.mainstay.topics.api.AppendOutcome.Rejected;
@@ -21,28 +23,31 @@ import io.mainstay.topics.state.PartitionsMachine;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /// The local replica of one raft group that hosts partitions. Proposes their commands and gives
 /// access to their state and stored batches. Thread-safe.
-final class PartitionRaftGroup implements RaftGroup.LeadershipListener {
+final class PartitionRaftGroup implements AutoCloseable {
 
     /// The heap limit for batches that are waiting to be written to the raft log.
     private static final long MAX_PENDING_BYTES = TopicStore.MAX_QUEUED_BYTES;
 
-    private static final int NOT_LEADER = -1;
+    private static final Duration GUARD_POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final RaftGroup group;
     private final PartitionsMachine machine;
     private final CommandBatcher<AppendOutcome> commands;
-    private final Runnable onLeadershipGained;
-    private volatile int term = NOT_LEADER;
+    private final Replica<PartitionsMachine, AppendOutcome> replica;
+    private final MinInSyncGuard inSyncGuard;
 
-    /// @param onLeadershipGained called on the apply thread when this node becomes the leader
-    PartitionRaftGroup(RaftGroup group, PartitionsMachine machine, Runnable onLeadershipGained) {
-        this.group = group;
-        this.machine = machine;
-        this.onLeadershipGained = onLeadershipGained;
+    PartitionRaftGroup(Replica<PartitionsMachine, AppendOutcome> replica, Clock clock) {
+        this.replica = replica;
+        this.group = replica.group();
+        this.machine = replica.machine();
+        this.inSyncGuard = new MinInSyncGuard(group, clock);
+        group.followerAcks().listen(inSyncGuard::poll);
+        replica.every(GUARD_POLL_INTERVAL, inSyncGuard::poll);
         this.commands =
                 new CommandBatcher<>(group, MachineId.LOGS, MAX_PENDING_BYTES, new FailureMapper());
     }
@@ -56,13 +61,13 @@ final class PartitionRaftGroup implements RaftGroup.LeadershipListener {
     }
 
     boolean isLeader() {
-        return term != NOT_LEADER;
+        return replica.isLeader();
     }
 
     /// Returns the leader epoch of the group's partitions, which is the raft term; -1 if this node
     /// is not the leader.
     int leaderEpoch() {
-        return term;
+        return replica.leaderTerm();
     }
 
     /// Returns the current leader, on any node, as known to this node; `null` if there is none.
@@ -77,15 +82,13 @@ final class PartitionRaftGroup implements RaftGroup.LeadershipListener {
                 : null;
     }
 
-    @Override
-    public void onLeadershipGained(int newTerm) {
-        term = newTerm;
-        onLeadershipGained.run();
+    MinInSyncGuard inSyncGuard() {
+        return inSyncGuard;
     }
 
     @Override
-    public void onLeadershipLost(int oldTerm) {
-        term = NOT_LEADER;
+    public void close() {
+        inSyncGuard.close();
     }
 
     /// Submits a command on behalf of a client.

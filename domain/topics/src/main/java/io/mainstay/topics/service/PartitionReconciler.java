@@ -120,6 +120,17 @@ final class PartitionReconciler {
         }
     }
 
+    /// Stops waiting for partitions whose replica has left this node, or whose topic was deleted.
+    void releaseWaitersWithoutReplica() {
+        for (long partition : awaited.keySet()) {
+            TopicView topic = topics.get().topic(TopicView.numberOf(partition));
+            if (topic == null
+                    || !groups.containsKey(topic.raftGroups().get(TopicView.indexOf(partition)))) {
+                onPartitionChanged(partition);
+            }
+        }
+    }
+
     /// Completes when all of the topic's partitions with a local replica exist.
     CompletableFuture<Void> open(TopicView topic) {
         List<CompletableFuture<Void>> missing = new ArrayList<>();

@@ -44,7 +44,12 @@ final class PartitionWatchers {
                 });
     }
 
-    /// Apply thread.
+    /// Notifies every watcher, because a replica has left this node.
+    void notifyAllPartitions() {
+        byPartition.keySet().forEach(this::notifyChanged);
+    }
+
+    /// Any thread.
     void notifyChanged(long partition) {
         Set<Watch> watches = byPartition.get(partition);
         if (watches != null) {

@@ -1,12 +1,12 @@
 package io.mainstay.topics.service;
 
-import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroup.GroupStatus;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.ReplicaProgress;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
+import io.mainstay.kernel.runtime.Replica;
 import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.topics.api.TopicView;
 
@@ -39,7 +39,7 @@ final class ReplicaTracker implements ReplicationStatus {
 
     private final int self;
     private final RaftGroup meta;
-    private final Map<Integer, RaftGroup> groups = new TreeMap<>();
+    private final RaftGroups hosted;
     private final BrokerDirectory brokers;
     private final @Nullable PeerRpc rpc;
 
@@ -51,8 +51,13 @@ final class ReplicaTracker implements ReplicationStatus {
         this.meta = hosted.meta();
         this.brokers = brokers;
         this.rpc = rpc;
-        groups.put(meta.id(), meta);
-        hosted.hosted(GroupKind.DATA).forEach(group -> groups.put(group.id(), group));
+        this.hosted = hosted;
+    }
+
+    private List<RaftGroup> groups() {
+        return hosted.hosted().stream()
+                .filter(group -> group.info().isMeta() || group.info().isData())
+                .toList();
     }
 
     /// Registers the handler for report requests from other nodes.
@@ -68,7 +73,7 @@ final class ReplicaTracker implements ReplicationStatus {
             return;
         }
         Set<Integer> leaders = new TreeSet<>();
-        groups.values().forEach(group -> leaders.add(group.status().leader()));
+        groups().forEach(group -> leaders.add(group.status().leader()));
         leaders.removeIf(node -> node < 0 || node == self || !isReachable(node));
         reports.keySet().retainAll(leaders);
         for (int node : leaders) {
@@ -78,7 +83,7 @@ final class ReplicaTracker implements ReplicationStatus {
 
     private Map<Integer, Quorum> report() {
         Map<Integer, Quorum> led = new TreeMap<>();
-        for (RaftGroup group : groups.values()) {
+        for (RaftGroup group : groups()) {
             GroupStatus status = group.status();
             if (status.role() == RaftGroup.Role.LEADER) {
                 led.put(group.id(), ledQuorum(group, status));
@@ -121,7 +126,9 @@ final class ReplicaTracker implements ReplicationStatus {
     }
 
     private @Nullable RaftGroup groupOf(TopicView topic, int partition) {
-        return topic.hasPartition(partition) ? groups.get(topic.raftGroups().get(partition)) : null;
+        return topic.hasPartition(partition)
+                ? hosted.find(topic.raftGroups().get(partition))
+                : null;
     }
 
     @Override

@@ -1,14 +1,11 @@
 package io.mainstay.topics.service;
 
-import io.mainstay.kernel.group.CommandBatcher;
-import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
-import io.mainstay.kernel.group.GroupKind;
-import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.ProposalOutcome;
-import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.group.RaftGroups;
-import io.mainstay.platform.Platform;
-import io.mainstay.platform.Threads;
+import io.mainstay.kernel.runtime.EncodedCommand;
+import io.mainstay.kernel.runtime.LeaderContext;
+import io.mainstay.kernel.runtime.Replica;
+import io.mainstay.kernel.runtime.ReplicatedService;
+import io.mainstay.kernel.runtime.ServiceRuntime;
+import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.GroupSetting;
 import io.mainstay.topics.api.GroupSettingStore;
 import io.mainstay.topics.api.PartitionOffsets;
@@ -35,37 +32,32 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.IntFunction;
 
 /// Implements [ShareGroupDelivery] for the partitions that this node leads, and
 /// [ShareProgressStore]. Acquisitions are kept only in memory. An acknowledgement is written to the
 /// raft log before the response is sent.
-final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore, AutoCloseable {
+final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShareGroupService.class);
 
     private static final Duration TICK = Duration.ofSeconds(1);
-    private static final long MAX_PENDING_BYTES = 16L << 20;
+
+    private static final int NO_GROUP = -1;
 
     /// The maximum number of records written to the dead letter topic at a time.
     private static final int MAX_DEAD_LETTER_BATCH = 500;
 
-    private final Platform platform;
+    private final Clock clock;
     private final TopicStore topicStore;
     private final GroupSettingStore settings;
-    private final Map<Integer, Replica> replicas = new TreeMap<>();
+    private final ReplicatedService<SharesMachine, Boolean> service;
     private final Map<ShareGroupPartition, LeaderState> leaderStates = new ConcurrentHashMap<>();
     private final PartitionWatchers watches = new PartitionWatchers();
     private final DeadLetterWriter deadLetters;
-    private final Threads.Handle ticker;
-
-    /// The local replica of a raft group.
-    private record Replica(SharesMachine machine, CommandBatcher<Boolean> commands) {}
 
     /// The leader's state of one share-partition in one term. Its monitor guards the records and
     /// orders their writes to the raft log.
@@ -74,65 +66,59 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
     private record LeaderState(
             int term, int epoch, SharePartitionState records, AtomicBoolean writingDeadLetters) {}
 
-    private static final class FailureMapper implements FailureReplyFactory<Boolean> {
-        @Override
-        public Boolean rejected(ProposalOutcome.Rejected rejected) {
-            return false;
-        }
-
-        @Override
-        public Boolean unknown(String message) {
-            return false;
-        }
-    }
-
     ShareGroupService(
-            Platform platform,
-            RaftGroups hosted,
+            Clock clock,
+            ServiceRuntime runtime,
             TopicStore topicStore,
             GroupSettingStore settings,
             DeadLetterWriter deadLetters,
-            IntFunction<SharesMachine> machines) {
-        this.platform = platform;
+            ReplicatedService<SharesMachine, Boolean> service) {
+        this.clock = clock;
         this.settings = settings;
         this.deadLetters = deadLetters;
         this.topicStore = topicStore;
-        for (RaftGroup group : hosted.hosted(GroupKind.DATA)) {
-            SharesMachine machine = machines.apply(group.id());
-            machine.listener(watches::notifyChanged);
-            replicas.put(
-                    group.id(),
-                    new Replica(
-                            machine,
-                            new CommandBatcher<>(
-                                    group,
-                                    MachineId.SHARES,
-                                    MAX_PENDING_BYTES,
-                                    new FailureMapper())));
-        }
-        this.ticker = platform.threads().every("mainstay-share-groups", TICK, this::tick);
+        this.service = service;
+        service.onReplica(
+                replica -> {
+                    replica.machine().listener(watches::notifyChanged);
+                    replica.every(TICK, () -> deleteProgressOfDeletedTopics(replica));
+                    return LeaderContext.NOTHING_TO_CLOSE;
+                });
+        runtime.every(TICK, this::tick);
     }
 
     private long nowMs() {
-        return TimeUnit.NANOSECONDS.toMillis(platform.clock().nanoTime());
+        return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
     }
 
-    private @Nullable Replica replicaOf(ShareGroupPartition key) {
+    /// Returns the raft group of the partition, or [#NO_GROUP] if the partition does not exist.
+    private int raftGroupOf(ShareGroupPartition key) {
         TopicView topic = topicStore.topics().topic(TopicView.numberOf(key.partition()));
         int index = TopicView.indexOf(key.partition());
         return topic == null || !topic.hasPartition(index)
-                ? null
-                : replicas.get(topic.raftGroups().get(index));
+                ? NO_GROUP
+                : topic.raftGroups().get(index);
     }
 
     private CompletableFuture<Boolean> write(
-            Replica member, Kind kind, ShareGroupPartition key, int term, ShareProgress progress) {
+            Kind kind, ShareGroupPartition key, int term, ShareProgress progress) {
+        return write(raftGroupOf(key), kind, key, term, progress);
+    }
+
+    private CompletableFuture<Boolean> write(
+            int raftGroup, Kind kind, ShareGroupPartition key, int term, ShareProgress progress) {
+        if (raftGroup == NO_GROUP) {
+            // The progress for a deleted topic is removed in the background.
+            return CompletableFuture.completedFuture(kind == Kind.DELETE);
+        }
         CompletableFuture<Boolean> applied = new CompletableFuture<>();
-        member.commands.submit(
-                ShareCommand.LEVEL,
-                new ShareCommand(kind, key, term, progress).encode(),
-                kind != Kind.INITIALIZE,
-                applied::complete);
+        service.write(
+                raftGroup,
+                new EncodedCommand(
+                        ShareCommand.LEVEL,
+                        new ShareCommand(kind, key, term, progress).encode(),
+                        kind != Kind.INITIALIZE),
+                result -> applied.complete(result.orElse(false)));
         return applied;
     }
 
@@ -140,30 +126,18 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
 
     @Override
     public CompletableFuture<Boolean> initialize(ShareGroupPartition key, int epoch, long start) {
-        Replica member = replicaOf(key);
-        return member == null
-                ? CompletableFuture.completedFuture(false)
-                : write(
-                        member,
-                        Kind.INITIALIZE,
-                        key,
-                        0,
-                        new ShareProgress(epoch, start, List.of()));
+        return write(Kind.INITIALIZE, key, 0, new ShareProgress(epoch, start, List.of()));
     }
 
     @Override
     public CompletableFuture<Boolean> delete(ShareGroupPartition key) {
-        Replica member = replicaOf(key);
-        // The progress for a deleted topic is removed by tick().
-        return member == null
-                ? CompletableFuture.completedFuture(true)
-                : write(member, Kind.DELETE, key, 0, new ShareProgress(0, 0, List.of()));
+        return write(Kind.DELETE, key, 0, new ShareProgress(0, 0, List.of()));
     }
 
     @Override
     public @Nullable ShareProgress progress(ShareGroupPartition key) {
-        Replica member = replicaOf(key);
-        return member == null ? null : member.machine.progress(key);
+        var replica = service.local(raftGroupOf(key));
+        return replica == null ? null : replica.machine().progress(key);
     }
 
     // --- ShareGroupDelivery ----------------------------------------------------------------------
@@ -195,9 +169,8 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
     private @Nullable LeaderState loadState(
             ShareGroupPartition key, TopicView topic, int partition) {
         PartitionOffsets offsets = topicStore.leaderOffsets(topic, partition);
-        Replica member = replicaOf(key);
-        ShareProgress stored = member == null ? null : member.machine.progress(key);
-        if (offsets == null || member == null || stored == null) {
+        ShareProgress stored = progress(key);
+        if (offsets == null || stored == null) {
             return null;
         }
         LeaderState cached = leaderStates.get(key);
@@ -224,7 +197,7 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
                         : leaderStates.replace(key, cached, created);
         if (installed && isFirstRead) {
             // Stores the start offset, so that the next leader starts at the same record.
-            write(member, Kind.UPDATE, key, created.term, from)
+            write(Kind.UPDATE, key, created.term, from)
                     .thenAccept(applied -> evictIfFailed(applied, key, created));
         }
         return installed ? created : leaderStates.get(key);
@@ -286,8 +259,7 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
             String group, TopicView topic, int partition, String member, List<AckBatch> acks) {
         ShareGroupPartition key = key(group, topic, partition);
         LeaderState state = loadState(key, topic, partition);
-        Replica replica = replicaOf(key);
-        if (state == null || replica == null) {
+        if (state == null) {
             return CompletableFuture.completedFuture(AckResult.LEADER_CHANGED);
         }
         CompletableFuture<Boolean> applied;
@@ -295,7 +267,7 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
             if (!records(key, state).acknowledge(member, acks, nowMs())) {
                 return CompletableFuture.completedFuture(AckResult.NOT_ACQUIRED);
             }
-            applied = write(replica, Kind.UPDATE, key, state.term, state.records.progress());
+            applied = write(Kind.UPDATE, key, state.term, state.records.progress());
         }
         return applied.thenApply(
                 done -> {
@@ -343,15 +315,12 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
 
     private void onDeadLettersWritten(
             ShareGroupPartition key, LeaderState state, List<DeadRecord> written) {
-        Replica replica = replicaOf(key);
-        if (replica != null) {
-            CompletableFuture<Boolean> applied;
-            synchronized (state) {
-                records(key, state).onDeadLettered(written);
-                applied = write(replica, Kind.UPDATE, key, state.term, state.records.progress());
-            }
-            applied.thenAccept(done -> evictIfFailed(done, key, state));
+        CompletableFuture<Boolean> applied;
+        synchronized (state) {
+            records(key, state).onDeadLettered(written);
+            applied = write(Kind.UPDATE, key, state.term, state.records.progress());
         }
+        applied.thenAccept(done -> evictIfFailed(done, key, state));
     }
 
     @Override
@@ -398,18 +367,15 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore,
                     }
                     writeDeadLetters(key, state);
                 });
-        for (Replica member : replicas.values()) {
-            for (ShareGroupPartition key : member.machine.all().keySet()) {
-                int topic = TopicView.numberOf(key.partition());
-                if (topics.topic(topic) == null && topics.wasCreated(topic)) {
-                    write(member, Kind.DELETE, key, 0, new ShareProgress(0, 0, List.of()));
-                }
-            }
-        }
     }
 
-    @Override
-    public void close() {
-        ticker.close();
+    private void deleteProgressOfDeletedTopics(Replica<SharesMachine, Boolean> replica) {
+        TopicsView topics = topicStore.topics();
+        for (ShareGroupPartition key : replica.machine().all().keySet()) {
+            int topic = TopicView.numberOf(key.partition());
+            if (topics.topic(topic) == null && topics.wasCreated(topic)) {
+                write(replica.id(), Kind.DELETE, key, 0, new ShareProgress(0, 0, List.of()));
+            }
+        }
     }
 }

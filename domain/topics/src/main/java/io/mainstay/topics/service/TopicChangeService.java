@@ -1,11 +1,10 @@
 package io.mainstay.topics.service;
 
-import io.mainstay.kernel.group.CommandBatcher;
-import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.runtime.CommandWriter;
+import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.platform.Platform;
 import io.mainstay.topics.api.ArrivalMark;
 import io.mainstay.topics.api.ReplicationStatus;
@@ -25,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
 /// Validates topic changes, and proposes them to `meta` in the newest format that all nodes can
@@ -39,7 +39,7 @@ final class TopicChangeService {
     private final IntSupplier formatLevel;
     private final PartitionReconciler reconciler;
     private final ReplicationStatus replicas;
-    private final CommandBatcher<TopicChangeOutcome> changes;
+    private final CommandWriter<TopicChangeOutcome> changes;
 
     TopicChangeService(
             Platform platform,
@@ -53,9 +53,7 @@ final class TopicChangeService {
         this.formatLevel = formatLevel;
         this.reconciler = reconciler;
         this.replicas = replicas;
-        this.changes =
-                new CommandBatcher<>(
-                        meta, MachineId.TOPICS, MAX_PENDING_BYTES, new FailureMapper());
+        this.changes = new CommandWriter<>(meta, MachineId.TOPICS, MAX_PENDING_BYTES);
     }
 
     CompletableFuture<TopicChangeOutcome> dryRun(TopicChange change) {
@@ -115,11 +113,7 @@ final class TopicChangeService {
         if (!isLegacyCluster()) {
             TopicMetadataCommand command =
                     new TopicMetadataCommand.MarkArrivals(topic.id(), topic.name(), marks);
-            changes.submit(
-                    TopicMetadataCommandCodec.level(command),
-                    TopicMetadataCommandCodec.encode(command),
-                    true,
-                    _ -> {});
+            write(command, true, _ -> {});
         }
     }
 
@@ -130,9 +124,8 @@ final class TopicChangeService {
         }
         CompletableFuture<TopicChangeOutcome> result = new CompletableFuture<>();
         TopicMetadataCommand command = command(change);
-        changes.submit(
-                TopicMetadataCommandCodec.level(command),
-                TopicMetadataCommandCodec.encode(command),
+        write(
+                command,
                 change instanceof TopicChange.Delete,
                 outcome -> {
                     if (outcome instanceof TopicChangeOutcome.Done(TopicView topic)
@@ -157,17 +150,20 @@ final class TopicChangeService {
         return new UUID(high, low);
     }
 
-    private static final class FailureMapper implements FailureReplyFactory<TopicChangeOutcome> {
-
-        @Override
-        public TopicChangeOutcome rejected(ProposalOutcome.Rejected rejected) {
-            return new TopicChangeOutcome.Rejected(
-                    TopicChangeOutcome.Reason.UNAVAILABLE, rejected.message());
-        }
-
-        @Override
-        public TopicChangeOutcome unknown(String message) {
-            return new TopicChangeOutcome.Unknown(message);
-        }
+    private void write(
+            TopicMetadataCommand command, boolean freesSpace, Consumer<TopicChangeOutcome> done) {
+        changes.write(
+                new EncodedCommand(
+                        TopicMetadataCommandCodec.level(command),
+                        TopicMetadataCommandCodec.encode(command),
+                        freesSpace),
+                result ->
+                        done.accept(
+                                result.orElse(
+                                        message ->
+                                                new TopicChangeOutcome.Rejected(
+                                                        TopicChangeOutcome.Reason.UNAVAILABLE,
+                                                        message),
+                                        TopicChangeOutcome.Unknown::new)));
     }
 }

@@ -1,8 +1,10 @@
 package io.mainstay.topics.service;
 
-import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.runtime.LeaderContext;
+import io.mainstay.kernel.runtime.ReplicatedService;
+import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
 import io.mainstay.platform.WorkerPool;
@@ -37,13 +39,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 
 /// Implements [TopicStore] on this node's state machines. [PartitionAppender] writes records and
@@ -75,13 +75,12 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     private final Function<String, SortedMap<Integer, String>> remoteEndpoints;
     private final ReplicaTracker replicas;
     private final TopicChangeService changes;
-    private final Map<Integer, PartitionRaftGroup> groups = new TreeMap<>();
-    private final PartitionGroupLookup lookup = new PartitionGroupLookup(groups);
+    private final Map<Integer, PartitionRaftGroup> groups;
+    private final PartitionGroupLookup lookup;
     private final PartitionWatchers watches = new PartitionWatchers();
     private final PartitionReconciler reconciler;
     private final List<WorkerPool> workers = new ArrayList<>();
     private final PartitionReader reader;
-    private final Threads.Handle ticker;
     private final Threads.Handle retention;
     private final CompactionScheduler compaction;
     private final Threads.Handle compactionTask;
@@ -89,13 +88,13 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     /// Serves no requests until [#start] is called. The raft groups must be running.
     ///
     /// @param remoteEndpoints see [TopicStore#remoteEndpoints]
-    /// @param machines the state machine of each data raft group with a local replica, by group id
     TopicStoreService(
             Platform platform,
+            ServiceRuntime runtime,
             RaftGroups hosted,
             TopicsMachine topics,
             IntSupplier formatLevel,
-            IntFunction<PartitionsMachine> machines,
+            ReplicatedService<PartitionsMachine, AppendOutcome> partitions,
             Function<String, SortedMap<Integer, String>> remoteEndpoints,
             ReplicaTracker replicas) {
         this.replicas = replicas;
@@ -104,6 +103,11 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
         this.node = hosted.nodeId();
         this.topics = topics;
         this.codecs = new WorkerPool(platform.threads(), "mainstay-codec", CODEC_THREADS);
+        // Registered first, so that it runs after the replica has left `groups`.
+        partitions.onReplica(_ -> watches::notifyAllPartitions);
+        this.groups =
+                partitions.perReplica(replica -> new PartitionRaftGroup(replica, platform.clock()));
+        this.lookup = new PartitionGroupLookup(groups);
         this.appender =
                 new PartitionAppender(
                         platform,
@@ -119,15 +123,17 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
             workers.add(new WorkerPool(platform.threads(), "mainstay-topic-reader-" + i, 1));
         }
         this.reader = new PartitionReader(workers, new ReadFailureLogger(platform.clock()));
-        for (RaftGroup group : hosted.hosted(GroupKind.DATA)) {
-            PartitionsMachine machine = machines.apply(group.id());
-            groups.put(
-                    group.id(),
-                    new PartitionRaftGroup(group, machine, reconciler::requestReconcile));
-            machine.listener(this::onPartitionChanged);
-            appender.addGroup(group);
-        }
-        this.ticker = platform.threads().every("mainstay-topic-timer", TICK, this::tick);
+        partitions.onReplica(
+                replica -> {
+                    replica.machine().listener(this::onPartitionChanged);
+                    return () -> replica.machine().listener(_ -> {});
+                });
+        partitions.onLeader(
+                _ -> {
+                    reconciler.requestReconcile();
+                    return LeaderContext.NOTHING_TO_CLOSE;
+                });
+        runtime.every(TICK, this::tick);
         this.retention =
                 platform.threads()
                         .every(
@@ -144,14 +150,15 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     private void tick() {
         reconciler.reconcileIfNeeded();
         replicas.poll();
-        appender.pollInSyncGuards();
+        reconciler.releaseWaitersWithoutReplica();
     }
 
-    /// Subscribes to leadership and topic changes.
+    /// Subscribes to topic changes.
     ///
     /// @return false if the initial state was not delivered within `timeout`
     boolean start(RaftGroup meta, Duration timeout) throws InterruptedException {
-        CountDownLatch registered = new CountDownLatch(groups.size() + 1);
+        List<PartitionRaftGroup> hosted = List.copyOf(groups.values());
+        CountDownLatch registered = new CountDownLatch(hosted.size() + 1);
         // Registers on the apply thread, so that no topic change is missed or delivered twice.
         meta.execute(
                 () -> {
@@ -160,9 +167,8 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
                     registered.countDown();
                 },
                 () -> {});
-        for (PartitionRaftGroup group : groups.values()) {
-            group.group().addListener(group);
-            // Runs after the listener's initial notification.
+        for (PartitionRaftGroup group : hosted) {
+            // Runs after the initial notification of leadership.
             group.group().execute(registered::countDown, registered::countDown);
         }
         return registered.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
@@ -239,6 +245,16 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
         return group == null || view == null
                 ? null
                 : PartitionReader.offsetsOf(view, group.leaderEpoch());
+    }
+
+    @Override
+    public void catchUp(TopicView topic, int partition, Runnable done) {
+        PartitionRaftGroup group = lookup.localGroup(topic, partition);
+        if (group == null) {
+            done.run();
+        } else {
+            group.group().awaitReadable(done, _ -> done.run());
+        }
     }
 
     @Override
@@ -408,7 +424,6 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
 
     @Override
     public void close() {
-        ticker.close();
         retention.close();
         compaction.stop();
         compactionTask.close();

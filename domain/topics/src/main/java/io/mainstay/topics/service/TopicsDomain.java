@@ -7,11 +7,11 @@ import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.kernel.group.GroupInfo;
-import io.mainstay.kernel.group.GroupKind;
-import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.runtime.ReplicatedService;
+import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.messaging.api.TopicRecordAccess;
 import io.mainstay.platform.WorkerPool;
 import io.mainstay.topics.api.AclStore;
@@ -26,12 +26,8 @@ import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
 import io.mainstay.topics.coordinator.TransactionCoordinator;
 import io.mainstay.topics.coordinator.TransactionStateStore;
 import io.mainstay.topics.state.AclsMachine;
-import io.mainstay.topics.state.ConsumerGroupsMachine;
 import io.mainstay.topics.state.GroupSettingsMachine;
-import io.mainstay.topics.state.PartitionsMachine;
-import io.mainstay.topics.state.ProducerTransactionsMachine;
 import io.mainstay.topics.state.QuotasMachine;
-import io.mainstay.topics.state.SharesMachine;
 import io.mainstay.topics.state.TopicsMachine;
 import io.mainstay.topics.stream.TopicStreamAdapter;
 
@@ -43,7 +39,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /// Assembles the topics domain of a node. Topic metadata is stored in `meta`; partitions and
@@ -57,20 +52,20 @@ public final class TopicsDomain implements Domain {
     private final AclsMachine acls = new AclsMachine();
     private final QuotasMachine quotas = new QuotasMachine();
     private final GroupSettingsMachine groupSettings = new GroupSettingsMachine();
-    private final Map<Integer, PartitionsMachine> machines = new ConcurrentHashMap<>();
-    private final Map<Integer, ConsumerGroupsMachine> consumers = new ConcurrentHashMap<>();
-    private final Map<Integer, ProducerTransactionsMachine> producers = new ConcurrentHashMap<>();
-    private final Map<Integer, SharesMachine> sharesByGroup = new ConcurrentHashMap<>();
+    private final TopicServices data;
     private final List<WorkerPool> threads = new ArrayList<>();
     private @Nullable TopicStoreService service;
     private @Nullable ConsumerGroupCoordinator groups;
     private @Nullable TransactionCoordinator transactions;
     private @Nullable TopicStreamAdapter streams;
-    private @Nullable ShareGroupService shares;
 
     private TopicsDomain(DomainContext context) {
         this.context = context;
         this.topics = new TopicsMachine(() -> context.placement().applied().queues());
+        this.data =
+                TopicServices.create(
+                        group ->
+                                new FileBlockStore(context.platform(), indexDirectory(group.id())));
     }
 
     public static DomainFactory factory() {
@@ -84,40 +79,13 @@ public final class TopicsDomain implements Domain {
 
     @Override
     public List<StateMachine<?, ?>> machines(GroupInfo group) {
-        return switch (group.kind()) {
-            case META -> List.of(topics, acls, quotas, groupSettings);
-            case DATA ->
-                    List.of(
-                            partitionsOf(group.id()),
-                            consumersOf(group.id()),
-                            producersOf(group.id()),
-                            sharesOf(group.id()));
-            case SERVICES, SCRATCH, SINGLE -> List.of();
-        };
-    }
-
-    private PartitionsMachine partitionsOf(int group) {
-        return machines.computeIfAbsent(
-                group,
-                id ->
-                        new PartitionsMachine(
-                                new FileBlockStore(context.platform(), indexDirectory(id))));
+        return group.isMeta()
+                ? List.of(topics, acls, quotas, groupSettings)
+                : ReplicatedService.machinesFor(group, data.all());
     }
 
     private static String indexDirectory(int group) {
         return "topics/" + group;
-    }
-
-    private ConsumerGroupsMachine consumersOf(int group) {
-        return consumers.computeIfAbsent(group, id -> new ConsumerGroupsMachine());
-    }
-
-    private SharesMachine sharesOf(int group) {
-        return sharesByGroup.computeIfAbsent(group, id -> new SharesMachine());
-    }
-
-    private ProducerTransactionsMachine producersOf(int group) {
-        return producers.computeIfAbsent(group, id -> new ProducerTransactionsMachine());
     }
 
     @Override
@@ -125,6 +93,8 @@ public final class TopicsDomain implements Domain {
         for (int removedGroup : hosted.removedGroupIds()) {
             FileBlockStore.deleteAll(context.platform().disk(), indexDirectory(removedGroup));
         }
+        ServiceRuntime runtime = context.services().get(ServiceRuntime.class);
+        data.all().forEach(each -> each.start(runtime));
         BrokerDirectory brokers =
                 new BrokerDirectory(
                         () -> context.services().find(ClusterManager.class), hosted.nodeId());
@@ -135,10 +105,11 @@ public final class TopicsDomain implements Domain {
         TopicStoreService topicStore =
                 new TopicStoreService(
                         context.platform(),
+                        runtime,
                         hosted,
                         topics,
                         () -> context.placement().placement().level(),
-                        this::partitionsOf,
+                        data.partitions(),
                         brokers::remoteEndpoints,
                         replicas);
         service = topicStore;
@@ -152,8 +123,8 @@ public final class TopicsDomain implements Domain {
         context.services().register(GroupSettingStore.class, settings);
         ShareGroupService shareService =
                 new ShareGroupService(
-                        context.platform(),
-                        hosted,
+                        context.platform().clock(),
+                        runtime,
                         topicStore,
                         settings,
                         new DeadLetterWriter(
@@ -161,15 +132,12 @@ public final class TopicsDomain implements Domain {
                                 settings,
                                 context.platform().clock(),
                                 topicStore::submit),
-                        this::sharesOf);
-        shares = shareService;
+                        data.shares());
         context.services().register(ShareGroupDelivery.class, shareService);
-        List<RaftGroup> data = hosted.hosted(GroupKind.DATA);
         TransactionStateStore transactionStore =
                 new TransactionStateStore(
-                        data,
+                        data.producers(),
                         topicStore,
-                        this::producersOf,
                         () -> context.placement().placement().level());
         topicStore.setTransactionStore(transactionStore);
         ConsumerGroupCoordinator coordinator =
@@ -178,8 +146,7 @@ public final class TopicsDomain implements Domain {
                         new ConsumerGroupCoordinator.Executors(
                                 newThread("mainstay-consumer-groups"),
                                 newThread("mainstay-group-loader")),
-                        new ConsumerGroupCoordinator.Storage(
-                                hosted.meta(), data, this::consumersOf),
+                        new ConsumerGroupCoordinator.Storage(hosted.meta(), data.consumerGroups()),
                         topicStore,
                         transactionStore,
                         shareService,
@@ -253,9 +220,7 @@ public final class TopicsDomain implements Domain {
             groups.close();
         }
         threads.forEach(WorkerPool::close);
-        if (shares != null) {
-            shares.close();
-        }
+        data.all().forEach(ReplicatedService::close);
         if (service != null) {
             service.close();
         }

@@ -3,6 +3,7 @@ package io.mainstay.topics.state;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.runtime.SmallMachine;
 import io.mainstay.topics.api.AclSet;
 import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.KafkaAcl;
@@ -12,7 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.TreeSet;
 
 /// Stores the ACLs in `meta`. A reply is empty on success, otherwise an error message.
-public final class AclsMachine extends SmallSnapshotMachine<AclCommand, String> {
+public final class AclsMachine extends SmallMachine<AclCommand, String> {
 
     private final TreeSet<KafkaAcl> acls = new TreeSet<>();
     private boolean changed;
@@ -56,12 +57,12 @@ public final class AclsMachine extends SmallSnapshotMachine<AclCommand, String> 
     }
 
     @Override
-    void write(FieldWriter out) {
+    protected void write(FieldWriter out, Runnable endOfItem) {
         AclCommand.write(acls, out);
     }
 
     @Override
-    void read(FieldReader in) {
+    protected void read(FieldReader in) {
         acls.clear();
         acls.addAll(AclCommand.read(in));
         changed = true;

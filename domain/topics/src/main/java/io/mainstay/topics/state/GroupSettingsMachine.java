@@ -3,6 +3,7 @@ package io.mainstay.topics.state;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.runtime.SmallMachine;
 import io.mainstay.topics.api.GroupSettingStore;
 import io.mainstay.topics.command.GroupSettingCommand;
 
@@ -17,7 +18,7 @@ import java.util.function.BiConsumer;
 
 /// Stores the settings of consumer groups and share groups in `meta`. A reply is empty on success,
 /// otherwise an error message.
-public final class GroupSettingsMachine extends SmallSnapshotMachine<GroupSettingCommand, String> {
+public final class GroupSettingsMachine extends SmallMachine<GroupSettingCommand, String> {
 
     private final TreeMap<String, Map<String, String>> groups = new TreeMap<>();
     private final TreeMap<String, Map<String, String>> changed = new TreeMap<>();
@@ -92,7 +93,7 @@ public final class GroupSettingsMachine extends SmallSnapshotMachine<GroupSettin
     }
 
     @Override
-    void write(FieldWriter out) {
+    protected void write(FieldWriter out, Runnable endOfItem) {
         out.number(groups.size());
         groups.forEach(
                 (group, settings) ->
@@ -100,7 +101,7 @@ public final class GroupSettingsMachine extends SmallSnapshotMachine<GroupSettin
     }
 
     @Override
-    void read(FieldReader in) {
+    protected void read(FieldReader in) {
         groups.keySet().forEach(group -> changed.put(group, Map.of()));
         groups.clear();
         for (long left = in.number(); left > 0; left--) {

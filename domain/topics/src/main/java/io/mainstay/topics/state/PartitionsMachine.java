@@ -49,7 +49,7 @@ public final class PartitionsMachine implements StateMachine<PartitionCommand, A
     private final TreeMap<Long, PartitionState> partitions = new TreeMap<>();
     private final TreeSet<Long> changed = new TreeSet<>();
     private final Map<Long, PartitionView> views = new ConcurrentHashMap<>();
-    private @Nullable LongConsumer listener;
+    private volatile @Nullable LongConsumer listener;
 
     /// @param store holds the index blocks of long partitions
     public PartitionsMachine(BlockStore store) {

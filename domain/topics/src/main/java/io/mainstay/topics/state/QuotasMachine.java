@@ -3,6 +3,7 @@ package io.mainstay.topics.state;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.runtime.SmallMachine;
 import io.mainstay.topics.api.QuotaEntity;
 import io.mainstay.topics.api.QuotaKind;
 import io.mainstay.topics.api.QuotaSet;
@@ -18,7 +19,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// Stores the client quotas in `meta`. A reply is empty on success, otherwise an error message.
-public final class QuotasMachine extends SmallSnapshotMachine<QuotaCommand, String> {
+public final class QuotasMachine extends SmallMachine<QuotaCommand, String> {
 
     private volatile QuotaSet view = QuotaSet.NONE;
 
@@ -77,7 +78,7 @@ public final class QuotasMachine extends SmallSnapshotMachine<QuotaCommand, Stri
     }
 
     @Override
-    void write(FieldWriter out) {
+    protected void write(FieldWriter out, Runnable endOfItem) {
         List<Change> all = new ArrayList<>();
         next.all()
                 .forEach(
@@ -88,7 +89,7 @@ public final class QuotasMachine extends SmallSnapshotMachine<QuotaCommand, Stri
     }
 
     @Override
-    void read(FieldReader in) {
+    protected void read(FieldReader in) {
         TreeMap<QuotaEntity, Map<QuotaKind, Double>> restored = new TreeMap<>();
         QuotaCommand.read(in).forEach(change -> change(restored, change));
         next = new QuotaSet(restored);

@@ -3,6 +3,7 @@ package io.mainstay.topics.state;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.runtime.SmallMachine;
 import io.mainstay.topics.api.ShareGroupPartition;
 import io.mainstay.topics.api.ShareProgress;
 import io.mainstay.topics.command.ShareCommand;
@@ -18,12 +19,12 @@ import java.util.function.LongConsumer;
 
 /// Stores the progress of share groups in the partitions of one raft group. Replies whether the
 /// command was accepted.
-public final class SharesMachine extends SmallSnapshotMachine<ShareCommand, Boolean> {
+public final class SharesMachine extends SmallMachine<ShareCommand, Boolean> {
 
     private final TreeMap<ShareGroupPartition, StoredProgress> table = new TreeMap<>();
     private final TreeMap<ShareGroupPartition, Boolean> changed = new TreeMap<>();
     private final Map<ShareGroupPartition, ShareProgress> views = new ConcurrentHashMap<>();
-    private @Nullable LongConsumer listener;
+    private volatile @Nullable LongConsumer listener;
 
     private record StoredProgress(int leaderEpoch, ShareProgress progress) {}
 
@@ -102,14 +103,14 @@ public final class SharesMachine extends SmallSnapshotMachine<ShareCommand, Bool
     }
 
     @Override
-    void write(FieldWriter out) {
+    protected void write(FieldWriter out, Runnable endOfItem) {
         out.number(table.size());
         table.forEach(
                 (key, stored) -> ShareCommand.write(key, stored.leaderEpoch, stored.progress, out));
     }
 
     @Override
-    void read(FieldReader in) {
+    protected void read(FieldReader in) {
         table.keySet().forEach(key -> changed.put(key, true));
         table.clear();
         for (long left = in.number(); left > 0; left--) {

@@ -135,6 +135,16 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
     }
 
     @Override
+    public void catchUp(String topic, int partition, Runnable done) {
+        TopicView view = topicStore.topics().topic(topic);
+        if (view == null) {
+            done.run();
+        } else {
+            topicStore.catchUp(view, partition, done);
+        }
+    }
+
+    @Override
     public @Nullable Offsets offsets(String topic, int partition) {
         TopicView view = open(topic, partition);
         PartitionOffsets range = view == null ? null : topicStore.localOffsets(view, partition);

@@ -3,6 +3,7 @@ package io.mainstay.topics.service;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
@@ -10,6 +11,9 @@ import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.SimHost;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.runtime.Replica;
+import io.mainstay.kernel.runtime.ReplicatedService;
+import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
 import io.mainstay.topics.api.ShareGroupPartition;
@@ -18,9 +22,7 @@ import io.mainstay.topics.api.ShareProgressStore;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
 import io.mainstay.topics.coordinator.TransactionCoordinator;
 import io.mainstay.topics.coordinator.TransactionStateStore;
-import io.mainstay.topics.state.ConsumerGroupsMachine;
 import io.mainstay.topics.state.PartitionsMachine;
-import io.mainstay.topics.state.ProducerTransactionsMachine;
 import io.mainstay.topics.state.TopicsMachine;
 
 import org.jspecify.annotations.Nullable;
@@ -30,8 +32,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 
 /// One incarnation of a node with the production group and transaction coordinators, whose threads
 /// are simulation events. Its raft groups occasionally reject the coordinators' writes.
@@ -42,13 +44,13 @@ final class SimulatedBroker {
 
     final SimHost host;
     final TopicsMachine topics = new TopicsMachine(() -> new SlotMap(DATA_GROUPS));
-    final Map<Integer, PartitionsMachine> partitions = new TreeMap<>();
+    private final TopicServices data = TopicServices.create(_ -> BlockStore.NONE);
+    final Map<Integer, PartitionsMachine> partitions =
+            data.partitions().perReplica(Replica::machine);
     TopicStoreService topicStore;
     ConsumerGroupCoordinator groups;
     TransactionCoordinator transactions;
 
-    private final Map<Integer, ConsumerGroupsMachine> consumers = new TreeMap<>();
-    private final Map<Integer, ProducerTransactionsMachine> producers = new TreeMap<>();
     private final boolean readsWithoutBarrier;
 
     /// The reason for which writes that need disk space are currently rejected.
@@ -65,24 +67,27 @@ final class SimulatedBroker {
         if (GroupKind.META.has(group)) {
             return List.of(topics);
         }
-        return List.of(
-                partitions.computeIfAbsent(group, id -> new PartitionsMachine(BlockStore.NONE)),
-                consumers.computeIfAbsent(group, id -> new ConsumerGroupsMachine()),
-                producers.computeIfAbsent(group, id -> new ProducerTransactionsMachine()));
+        return ReplicatedService.machinesFor(GroupInfo.of(group), data.all());
     }
 
     void start(PeerRpc rpc) {
         Platform real = host.platform();
         Platform platform = new Platform(real.clock(), real.random(), real.disk(), new Tickers());
         RaftGroup meta = host.groups().meta();
+        ServiceRuntime runtime = host.startRuntime(rpc, UnaryOperator.identity());
+        ServiceRuntime faultyRuntime = host.startRuntime(rpc, this::faulty);
+        data.partitions().start(runtime);
+        data.consumerGroups().start(faultyRuntime);
+        data.producers().start(faultyRuntime);
         BrokerDirectory others = new BrokerDirectory(Optional::empty, host.node());
         topicStore =
                 new TopicStoreService(
                         platform,
+                        runtime,
                         host.groups(),
                         topics,
                         () -> FormatLevel.NEWEST,
-                        partitions::get,
+                        data.partitions(),
                         others::remoteEndpoints,
                         new ReplicaTracker(host.groups(), others, null));
         try {
@@ -91,11 +96,8 @@ final class SimulatedBroker {
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
-        List<RaftGroup> data =
-                host.groups().hosted(GroupKind.DATA).stream().map(this::faulty).toList();
         TransactionStateStore log =
-                new TransactionStateStore(
-                        data, topicStore, producers::get, () -> FormatLevel.NEWEST);
+                new TransactionStateStore(data.producers(), topicStore, () -> FormatLevel.NEWEST);
         topicStore.setTransactionStore(log);
         groups =
                 new ConsumerGroupCoordinator(
@@ -103,7 +105,7 @@ final class SimulatedBroker {
                         new ConsumerGroupCoordinator.Executors(
                                 host.eventLoop(300_000), host.eventLoop(20_000_000)),
                         new ConsumerGroupCoordinator.Storage(
-                                readsWithoutBarrier ? faulty(meta) : meta, data, consumers::get),
+                                readsWithoutBarrier ? faulty(meta) : meta, data.consumerGroups()),
                         topicStore,
                         log,
                         new NoShares(),

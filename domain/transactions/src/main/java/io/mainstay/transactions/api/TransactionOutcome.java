@@ -1,5 +1,7 @@
 package io.mainstay.transactions.api;
 
+import io.mainstay.common.NumberedEnum;
+
 /// The outcome of a change to a global transaction.
 public sealed interface TransactionOutcome {
 
@@ -22,13 +24,25 @@ public sealed interface TransactionOutcome {
     /// The change may or may not have been applied. Every change is idempotent, so a retry is safe.
     record Unknown(String message) implements TransactionOutcome {}
 
-    enum Reason {
+    /// The numbers are sent to other nodes.
+    enum Reason implements NumberedEnum {
         /// The request is invalid.
-        INVALID,
+        INVALID(1),
         /// Too many transactions are open.
-        LIMIT,
+        LIMIT(2),
         /// A retry may succeed: the node is overloaded or stopping, the disk is full, or there is
         /// no leader.
-        UNAVAILABLE
+        UNAVAILABLE(3);
+
+        private final int number;
+
+        Reason(int number) {
+            this.number = number;
+        }
+
+        @Override
+        public int number() {
+            return number;
+        }
     }
 }

@@ -3,10 +3,13 @@ package io.mainstay.transactions.command;
 import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.GlobalTransaction.AuditEntry;
 import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionPolicy;
+import io.mainstay.transactions.api.TransactionStatus;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -92,5 +95,31 @@ public final class TransactionReader extends FieldReader {
 
     TransactionDraft draft() {
         return new TransactionDraft(text(), mode(), policy(), text(), text(), text(), branches());
+    }
+
+    public GlobalTransaction transaction() {
+        return new GlobalTransaction(
+                text(),
+                number(),
+                mode(),
+                enumValue(TransactionStatus.class, TransactionStatus::number),
+                policy(),
+                leg(),
+                text(),
+                text(),
+                branches(),
+                text(),
+                auditEntries(),
+                number(),
+                number(),
+                number());
+    }
+
+    private List<AuditEntry> auditEntries() {
+        List<AuditEntry> entries = new ArrayList<>();
+        for (int remaining = count(4); remaining > 0; remaining--) {
+            entries.add(new AuditEntry(number(), text(), text(), text()));
+        }
+        return entries;
     }
 }

@@ -2,6 +2,8 @@ package io.mainstay.transactions.command;
 
 import io.mainstay.common.FieldWriter;
 import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.GlobalTransaction.AuditEntry;
 import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionPolicy;
@@ -56,5 +58,21 @@ public final class TransactionWriter extends FieldWriter {
         policy(draft.policy());
         text(draft.checkTarget()).text(draft.note()).text(draft.user());
         return branches(draft.branches());
+    }
+
+    public void transaction(GlobalTransaction each) {
+        text(each.gid())
+                .number(each.number())
+                .number(each.mode().number())
+                .number(each.status().number());
+        policy(each.policy());
+        leg(each.check());
+        text(each.note()).text(each.user());
+        branches(each.branches());
+        text(each.reason()).number(each.auditEntries().size());
+        for (AuditEntry entry : each.auditEntries()) {
+            number(entry.atMs()).text(entry.user()).text(entry.action()).text(entry.reason());
+        }
+        number(each.createdMs()).number(each.changedMs()).number(each.dueMs());
     }
 }

@@ -1,8 +1,10 @@
 package io.mainstay.transactions.service;
 
-import io.mainstay.kernel.group.GroupInfo;
-import io.mainstay.kernel.group.RaftGroups;
-import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.rpc.RpcMethod;
+import io.mainstay.kernel.runtime.EncodedCommand;
+import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.transactions.api.TransactionDiscrepancy;
 import io.mainstay.transactions.finding.command.DiscrepancyCommand;
 import io.mainstay.transactions.finding.state.DiscrepancyMachine;
@@ -14,16 +16,18 @@ import java.util.List;
 /// longer shows it. Thread-safe.
 final class DiscrepancyStore {
 
-    private final DiscrepancyMachine machine = new DiscrepancyMachine();
-    private final FirstGroupTable<Boolean> table =
-            new FirstGroupTable<>(machine, DiscrepancyCommand.LEVEL, _ -> false, _ -> false);
+    private static final int GROUP = GroupKind.DATA.id(1);
 
-    List<StateMachine<?, ?>> machines(GroupInfo group) {
-        return table.machines(group);
-    }
+    private final ReplicatedService<DiscrepancyMachine, Boolean> table =
+            ReplicatedService.builder(
+                            MachineId.FINDINGS,
+                            group -> group.id() == GROUP,
+                            _ -> new DiscrepancyMachine())
+                    .replies(RpcMethod.Codec.FLAG)
+                    .build();
 
-    void start(RaftGroups groups) {
-        table.start(groups);
+    ReplicatedService<?, ?> service() {
+        return table;
     }
 
     /// @param found all discrepancies of the service; only the first ones are stored
@@ -33,19 +37,29 @@ final class DiscrepancyStore {
         List<TransactionDiscrepancy> stored =
                 found.subList(0, Math.min(DiscrepancyMachine.MAX_PER_SERVICE, found.size()));
         DiscrepancyCommand command = new DiscrepancyCommand(service, stored);
-        boolean isUnchanged =
-                stored.isEmpty()
-                        ? machine.all().stream().noneMatch(each -> each.service().equals(service))
-                        : machine.all().contains(command);
-        if (isUnchanged) {
+        var replica = table.local(GROUP);
+        if (replica != null && isStored(command, replica.machine().all())) {
             done.run();
         } else {
-            table.submit(command.encode(), stored.isEmpty(), _ -> done.run());
+            table.write(
+                    GROUP,
+                    new EncodedCommand(
+                            DiscrepancyCommand.LEVEL, command.encode(), stored.isEmpty()),
+                    _ -> done.run());
         }
     }
 
-    /// Returns the discrepancies from the latest report of every service.
+    private static boolean isStored(DiscrepancyCommand report, List<DiscrepancyCommand> stored) {
+        return report.discrepancies().isEmpty()
+                ? stored.stream().noneMatch(each -> each.service().equals(report.service()))
+                : stored.contains(report);
+    }
+
+    /// Returns the discrepancies from the latest report of every service, from the local replica.
     List<TransactionDiscrepancy> all() {
-        return machine.all().stream().flatMap(each -> each.discrepancies().stream()).toList();
+        return table.locals().stream()
+                .flatMap(replica -> replica.machine().all().stream())
+                .flatMap(each -> each.discrepancies().stream())
+                .toList();
     }
 }

@@ -54,7 +54,7 @@ public final class InFlightBranchCalls implements RaftGroup.LeadershipListener {
         this.proposer = proposer;
     }
 
-    /// Sets the state machine that requests the calls. Call before the raft group starts.
+    /// Sets the state machine that requests the calls. Call before any other method.
     public synchronized void attach(TransactionMachine newMachine) {
         machine = newMachine;
     }

@@ -1,14 +1,12 @@
 package io.mainstay.transactions.service;
 
-import io.mainstay.kernel.group.CommandBatcher;
-import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
-import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.ProposalOutcome;
-import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.group.RaftGroups;
-import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.runtime.EncodedCommand;
+import io.mainstay.kernel.runtime.LeaderContext;
+import io.mainstay.kernel.runtime.Replica;
+import io.mainstay.kernel.runtime.ReplicatedService;
+import io.mainstay.platform.Clock;
 import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.JobOutcome;
 import io.mainstay.transactions.api.JobScheduler;
@@ -20,10 +18,10 @@ import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.job.command.ScheduledJobCommand;
 import io.mainstay.transactions.job.state.ScheduledJobMachine;
 
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -35,58 +33,51 @@ final class JobService implements JobScheduler {
 
     private static final Logger LOG = LoggerFactory.getLogger(JobService.class);
     private static final int GROUP = GroupKind.DATA.id(1);
-    private static final long MAX_PENDING_BYTES = 16L << 20;
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,80}");
 
-    private static final FailureReplyFactory<JobOutcome> UNANSWERED =
-            new FailureReplyFactory<>() {
-                @Override
-                public JobOutcome rejected(ProposalOutcome.Rejected rejected) {
-                    return new JobOutcome.Rejected(true, rejected.message());
-                }
-
-                @Override
-                public JobOutcome unknown(String message) {
-                    return new JobOutcome.Unknown(message);
-                }
-            };
+    private static final Duration TICK = Duration.ofSeconds(1);
 
     private final TransactionService transactions;
-    private final ScheduledJobMachine machine = new ScheduledJobMachine();
-    private volatile @Nullable RaftGroup group;
-    private volatile @Nullable CommandBatcher<JobOutcome> commands;
+    private final Clock clock;
+    private final ReplicatedService<ScheduledJobMachine, JobOutcome> service =
+            ReplicatedService.builder(
+                            MachineId.JOBS,
+                            group -> group.id() == GROUP,
+                            _ -> new ScheduledJobMachine())
+                    .replies(ReplyCodecs.JOB)
+                    .build();
 
-    JobService(TransactionService transactions) {
+    JobService(TransactionService transactions, Clock clock) {
         this.transactions = transactions;
+        this.clock = clock;
     }
 
-    List<StateMachine<?, ?>> machines(GroupInfo info) {
-        return info.id() == GROUP ? List.of(machine) : List.of();
+    ReplicatedService<?, ?> service() {
+        return service;
     }
 
-    void start(RaftGroups groups) {
-        for (RaftGroup hosted : groups.hosted(GroupKind.DATA)) {
-            if (hosted.id() == GROUP) {
-                commands =
-                        new CommandBatcher<>(hosted, MachineId.JOBS, MAX_PENDING_BYTES, UNANSWERED);
-                group = hosted;
-            }
-        }
+    /// Starts the due jobs from now on, whenever this node leads their raft group.
+    void startFiring() {
+        service.onLeader(
+                leader -> {
+                    leader.every(TICK, () -> fireDue(leader.replica()));
+                    return LeaderContext.NOTHING_TO_CLOSE;
+                });
     }
 
     @Override
     public List<ScheduledJob> all() {
-        return machine.all();
+        var replica = service.local(GROUP);
+        return replica == null ? List.of() : replica.machine().all();
+    }
+
+    private long nowMs() {
+        var replica = service.local(GROUP);
+        return replica == null ? clock.wallMs() : replica.group().timeMs();
     }
 
     @Override
     public void put(ScheduledJob job, Consumer<JobOutcome> done) {
-        RaftGroup current = group;
-        if (current == null) {
-            done.accept(
-                    new JobOutcome.Rejected(true, "Scheduled jobs are not available on this node"));
-            return;
-        }
         if (!NAME.matcher(job.name()).matches()) {
             done.accept(
                     new JobOutcome.Rejected(
@@ -104,7 +95,7 @@ final class JobService implements JobScheduler {
         }
         long next;
         try {
-            next = JobSchedule.parse(job.schedule(), job.zone()).next(current.timeMs());
+            next = JobSchedule.parse(job.schedule(), job.zone()).next(nowMs());
         } catch (IllegalArgumentException e) {
             done.accept(new JobOutcome.Rejected(false, String.valueOf(e.getMessage())));
             return;
@@ -130,18 +121,15 @@ final class JobService implements JobScheduler {
 
     private void submit(
             ScheduledJobCommand command, boolean freesSpace, Consumer<JobOutcome> done) {
-        CommandBatcher<JobOutcome> batcher = commands;
-        if (batcher == null) {
-            done.accept(
-                    new JobOutcome.Rejected(
-                            true, "Scheduled jobs are not available yet; retry later"));
-        } else {
-            batcher.submit(
-                    ScheduledJobCommand.LEVEL,
-                    ScheduledJobCommand.encode(command),
-                    freesSpace,
-                    done);
-        }
+        service.write(
+                GROUP,
+                new EncodedCommand(
+                        ScheduledJobCommand.LEVEL, ScheduledJobCommand.encode(command), freesSpace),
+                result ->
+                        done.accept(
+                                result.orElse(
+                                        message -> new JobOutcome.Rejected(true, message),
+                                        JobOutcome.Unknown::new)));
     }
 
     private TransactionDraft draft(ScheduledJob job, String gid) {
@@ -162,16 +150,9 @@ final class JobService implements JobScheduler {
                 List.of(call));
     }
 
-    /// Starts the jobs that are due. Called every second.
-    void tick() {
-        RaftGroup current = group;
-        if (current == null
-                || current.status().role() != RaftGroup.Role.LEADER
-                || transactions.isPaused()) {
-            return;
-        }
-        long nowMs = current.timeMs();
-        for (ScheduledJob job : machine.all()) {
+    private void fireDue(Replica<ScheduledJobMachine, JobOutcome> leader) {
+        long nowMs = leader.group().timeMs();
+        for (ScheduledJob job : leader.machine().all()) {
             if (job.nextMs() <= nowMs) {
                 fire(job, nowMs);
             }

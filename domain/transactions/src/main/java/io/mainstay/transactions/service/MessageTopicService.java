@@ -1,8 +1,10 @@
 package io.mainstay.transactions.service;
 
-import io.mainstay.kernel.group.GroupInfo;
-import io.mainstay.kernel.group.RaftGroups;
-import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.runtime.EncodedCommand;
+import io.mainstay.kernel.runtime.ReplicatedService;
+import io.mainstay.kernel.runtime.Result;
 import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.MessageTopic;
 import io.mainstay.transactions.api.MessageTopic.Subscriber;
@@ -34,30 +36,42 @@ final class MessageTopicService implements MessageTopics {
     private static final String PREFIX = SCHEME + "://";
     private static final String BYTES_PREFIX = BYTES_SCHEME + "://";
 
-    private final MessageTopicMachine machine = new MessageTopicMachine();
-    private final FirstGroupTable<MessageTopicOutcome> table =
-            new FirstGroupTable<>(
-                    machine,
-                    MessageTopicCommand.LEVEL,
-                    reason -> new Rejected(true, reason),
-                    MessageTopicOutcome.Unknown::new);
+    private static final int GROUP = GroupKind.DATA.id(1);
+
+    private final ReplicatedService<MessageTopicMachine, MessageTopicOutcome> table =
+            ReplicatedService.builder(
+                            MachineId.MESSAGE_TOPICS,
+                            group -> group.id() == GROUP,
+                            _ -> new MessageTopicMachine())
+                    .replies(ReplyCodecs.TOPIC)
+                    .query(TransactionQueries.TOPICS)
+                    .build();
     private final BranchCallerRegistry callers;
 
     MessageTopicService(BranchCallerRegistry callers) {
         this.callers = callers;
     }
 
-    List<StateMachine<?, ?>> machines(GroupInfo group) {
-        return table.machines(group);
-    }
-
-    void start(RaftGroups groups) {
-        table.start(groups);
+    ReplicatedService<?, ?> service() {
+        return table;
     }
 
     @Override
     public List<MessageTopic> all() {
-        return machine.all();
+        var replica = table.local(GROUP);
+        return replica == null ? List.of() : replica.machine().all();
+    }
+
+    private void submit(
+            ByteBuffer command, boolean freesSpace, Consumer<MessageTopicOutcome> done) {
+        table.write(
+                GROUP,
+                new EncodedCommand(MessageTopicCommand.LEVEL, command, freesSpace),
+                result ->
+                        done.accept(
+                                result.orElse(
+                                        message -> new Rejected(true, message),
+                                        MessageTopicOutcome.Unknown::new)));
     }
 
     @Override
@@ -67,7 +81,7 @@ final class MessageTopicService implements MessageTopics {
         if (problem.isPresent()) {
             done.accept(new Rejected(false, problem.get()));
         } else {
-            table.submit(
+            submit(
                     MessageTopicCommand.encode(
                             new MessageTopicCommand.Subscribe(
                                     topic, new Subscriber(address, remark))),
@@ -96,7 +110,7 @@ final class MessageTopicService implements MessageTopics {
 
     @Override
     public void unsubscribe(String topic, String address, Consumer<MessageTopicOutcome> done) {
-        table.submit(
+        submit(
                 MessageTopicCommand.encode(new MessageTopicCommand.Unsubscribe(topic, address)),
                 true,
                 done);
@@ -104,7 +118,7 @@ final class MessageTopicService implements MessageTopics {
 
     @Override
     public void delete(String topic, Consumer<MessageTopicOutcome> done) {
-        table.submit(MessageTopicCommand.encode(new MessageTopicCommand.Delete(topic)), true, done);
+        submit(MessageTopicCommand.encode(new MessageTopicCommand.Delete(topic)), true, done);
     }
 
     private static boolean isTopic(TransactionBranch branch) {
@@ -126,11 +140,25 @@ final class MessageTopicService implements MessageTopics {
             TransactionDraft draft,
             Consumer<TransactionDraft> onResolved,
             Consumer<TransactionOutcome> onRejected) {
+        List<String> names =
+                draft.branches().stream()
+                        .filter(MessageTopicService::isTopic)
+                        .map(branch -> nameOf(branch.forward().target()))
+                        .toList();
         table.read(
-                () -> {
+                GROUP,
+                TransactionQueries.TOPICS,
+                names,
+                result -> {
+                    if (!(result instanceof Result.Applied<List<MessageTopic>>(var topics))) {
+                        onRejected.accept(
+                                TransactionGroup.outcomeOf(
+                                        result.map(_ -> new TransactionOutcome.NotFound())));
+                        return;
+                    }
                     TransactionDraft expanded;
                     try {
-                        expanded = withSubscribers(draft, machine.all());
+                        expanded = withSubscribers(draft, topics);
                     } catch (IllegalArgumentException invalid) {
                         onRejected.accept(
                                 new TransactionOutcome.Rejected(
@@ -138,10 +166,11 @@ final class MessageTopicService implements MessageTopics {
                         return;
                     }
                     onResolved.accept(expanded);
-                },
-                reason ->
-                        onRejected.accept(
-                                new TransactionOutcome.Rejected(Reason.UNAVAILABLE, reason)));
+                });
+    }
+
+    private static String nameOf(String target) {
+        return target.substring(target.indexOf("://") + "://".length());
     }
 
     /// Expands each topic step. The subscribers are called in parallel, and later steps wait for
@@ -203,7 +232,7 @@ final class MessageTopicService implements MessageTopics {
     }
 
     private static List<String> subscribers(String target, List<MessageTopic> topics) {
-        String name = target.substring(target.indexOf("://") + "://".length());
+        String name = nameOf(target);
         List<String> addresses =
                 topics.stream()
                         .filter(topic -> topic.name().equals(name))

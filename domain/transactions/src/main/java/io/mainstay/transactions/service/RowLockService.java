@@ -1,42 +1,27 @@
 package io.mainstay.transactions.service;
 
 import io.mainstay.kernel.cluster.SlotMap;
-import io.mainstay.kernel.group.CommandBatcher;
-import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
 import io.mainstay.kernel.group.GroupInfo;
-import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.ProposalOutcome;
-import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.group.RaftGroups;
-import io.mainstay.transactions.api.GlobalTransaction;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+import io.mainstay.kernel.runtime.EncodedCommand;
+import io.mainstay.kernel.runtime.LeaderContext;
+import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.transactions.api.RowLocks;
 import io.mainstay.transactions.api.RowLocks.LockOutcome.Granted;
 import io.mainstay.transactions.api.RowLocks.LockOutcome.Unavailable;
-import io.mainstay.transactions.api.TransactionStatus;
 import io.mainstay.transactions.lock.command.RowLockCommand;
 import io.mainstay.transactions.lock.command.RowLockCommand.Acquire;
 import io.mainstay.transactions.lock.command.RowLockCommand.Release;
 import io.mainstay.transactions.lock.state.RowLockMachine;
-import io.mainstay.transactions.lock.state.RowLockMachine.Row;
 
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Implements [RowLocks] on top of the [RowLockMachine] in each data raft group.
 final class RowLockService implements RowLocks {
-
-    private static final long MAX_PENDING_BYTES = 16L << 20;
 
     /// The maximum size of the row names in one command, unless it has only one row.
     private static final int MAX_COMMAND_BYTES = 512 << 10;
@@ -50,49 +35,39 @@ final class RowLockService implements RowLocks {
     /// Slots are shared with queues. This namespace keeps database names apart from queue names.
     private static final String NAMESPACE = "row-locks";
 
-    private static final FailureReplyFactory<LockOutcome> UNANSWERED =
-            new FailureReplyFactory<>() {
-                @Override
-                public LockOutcome rejected(ProposalOutcome.Rejected rejected) {
-                    return new Unavailable(rejected.message());
-                }
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-                @Override
-                public LockOutcome unknown(String message) {
-                    return new Unavailable(message);
-                }
-            };
-
-    private final GlobalTransactionCoordinator transactions;
+    private final TransactionService transactions;
     private final Supplier<SlotMap> slots;
-    private final Map<Integer, RowLockMachine> machines = new ConcurrentSkipListMap<>();
-    private final Map<Integer, CommandBatcher<LockOutcome>> batchers =
-            new ConcurrentSkipListMap<>();
-    private final Map<Integer, RaftGroup> groups = new ConcurrentSkipListMap<>();
+    private final ReplicatedService<RowLockMachine, LockOutcome> service =
+            ReplicatedService.builder(
+                            MachineId.ROW_LOCKS, GroupInfo::isData, _ -> new RowLockMachine())
+                    .replies(ReplyCodecs.LOCK)
+                    .query(TransactionQueries.IS_LOCKABLE)
+                    .build();
 
-    /// Owners that no longer needed their locks at the previous check.
-    private volatile Set<String> staleOwners = Set.of();
-
-    /// Set while a check for stale locks is running.
-    private final AtomicBoolean isChecking = new AtomicBoolean();
-
-    RowLockService(GlobalTransactionCoordinator transactions, Supplier<SlotMap> slots) {
+    RowLockService(TransactionService transactions, Supplier<SlotMap> slots) {
         this.transactions = transactions;
         this.slots = slots;
     }
 
-    RowLockMachine machineFor(GroupInfo group) {
-        return machines.computeIfAbsent(group.id(), _ -> new RowLockMachine());
+    ReplicatedService<?, ?> service() {
+        return service;
     }
 
-    void start(RaftGroups hosted) {
-        for (RaftGroup group : hosted.hosted(GroupKind.DATA)) {
-            groups.put(group.id(), group);
-            batchers.put(
-                    group.id(),
-                    new CommandBatcher<>(
-                            group, MachineId.ROW_LOCKS, MAX_PENDING_BYTES, UNANSWERED));
-        }
+    /// Releases stale locks from now on, in the raft groups that this node leads.
+    void startReleasingStaleLocks() {
+        service.onLeader(
+                leader -> {
+                    leader.every(
+                            CHECK_INTERVAL,
+                            new StaleLockReleaser(
+                                            leader.replica().machine(),
+                                            transactions::findNeedingLocks,
+                                            this)
+                                    ::check);
+                    return LeaderContext.NOTHING_TO_CLOSE;
+                });
     }
 
     private int groupOf(String database) {
@@ -100,23 +75,20 @@ final class RowLockService implements RowLocks {
     }
 
     private void submit(RowLockCommand command, Consumer<LockOutcome> done) {
-        CommandBatcher<LockOutcome> batcher = batchers.get(groupOf(command.database()));
-        if (batcher == null) {
-            done.accept(new Unavailable("Row locks are not available yet; retry later"));
-        } else {
-            batcher.submit(
-                    RowLockCommand.LEVEL,
-                    RowLockCommand.encode(command),
-                    command instanceof Release,
-                    done);
-        }
+        service.write(
+                groupOf(command.database()),
+                new EncodedCommand(
+                        RowLockCommand.LEVEL,
+                        RowLockCommand.encode(command),
+                        command instanceof Release),
+                result -> done.accept(result.orElse(Unavailable::new, Unavailable::new)));
     }
 
     @Override
     public void acquire(
             String database, String gid, List<String> rows, Consumer<LockOutcome> done) {
         long chars =
-                machines.values().stream().mapToLong(RowLockMachine::nameChars).sum()
+                service.locals().stream().mapToLong(each -> each.machine().nameChars()).sum()
                         + rows.stream().mapToLong(String::length).sum();
         if (chars > MAX_LOCKED_CHARS) {
             done.accept(
@@ -194,95 +166,15 @@ final class RowLockService implements RowLocks {
     @Override
     public void checkLockable(
             String database, String gid, List<String> rows, Consumer<Boolean> done) {
-        int id = groupOf(database);
-        RowLockMachine machine = machines.get(id);
-        RaftGroup group = groups.get(id);
-        if (machine == null || group == null) {
-            done.accept(false);
-            return;
-        }
-        group.awaitReadable(
-                () ->
-                        done.accept(
-                                rows.stream()
-                                        .map(row -> machine.owner(database, row))
-                                        .allMatch(owner -> owner == null || owner.equals(gid))),
-                failed -> done.accept(false));
+        service.read(
+                groupOf(database),
+                TransactionQueries.IS_LOCKABLE,
+                new TransactionQueries.LockCheck(database, gid, rows),
+                result -> done.accept(result.orElse(false)));
     }
 
     @Override
     public long lockedRowCount() {
-        return machines.values().stream().mapToLong(machine -> machine.all().size()).sum();
-    }
-
-    /// Releases the locks of transactions that are committed, have ended or no longer exist, in the
-    /// raft groups that this node leads. An owner must be stale in two consecutive checks, because
-    /// rows are locked before their branch is registered.
-    ///
-    /// The transactions may be stored in groups that other nodes lead, so this node first waits
-    /// until every group is readable.
-    void releaseStaleLocks() {
-        List<RowLockMachine> led =
-                machines.entrySet().stream()
-                        .filter(
-                                each ->
-                                        isLeaderOf(each.getKey())
-                                                && !each.getValue().all().isEmpty())
-                        .map(Map.Entry::getValue)
-                        .toList();
-        if (led.isEmpty()) {
-            staleOwners = Set.of();
-        } else if (!isChecking.getAndSet(true)) {
-            AtomicInteger remaining = new AtomicInteger(groups.size());
-            AtomicBoolean allReadable = new AtomicBoolean(true);
-            for (RaftGroup group : groups.values()) {
-                Runnable ready =
-                        () -> {
-                            if (remaining.decrementAndGet() == 0) {
-                                staleOwners = allReadable.get() ? releaseUnneeded(led) : Set.of();
-                                isChecking.set(false);
-                            }
-                        };
-                group.awaitReadable(
-                        ready,
-                        failed -> {
-                            allReadable.set(false);
-                            ready.run();
-                        });
-            }
-        }
-    }
-
-    private boolean isLeaderOf(int id) {
-        RaftGroup group = groups.get(id);
-        return group != null && group.status().role() == RaftGroup.Role.LEADER;
-    }
-
-    /// @return the owners that no longer need their locks
-    private Set<String> releaseUnneeded(List<RowLockMachine> led) {
-        Set<String> stale = new HashSet<>();
-        for (RowLockMachine machine : led) {
-            Set<String> released = new HashSet<>();
-            for (Map.Entry<Row, String> each : machine.all().entrySet()) {
-                String gid = each.getValue();
-                String database = each.getKey().database();
-                if (!needsLocks(gid)) {
-                    stale.add(gid);
-                    if (staleOwners.contains(gid) && released.add(database + " " + gid)) {
-                        release(database, gid, List.of());
-                    }
-                }
-            }
-        }
-        return stale;
-    }
-
-    private boolean needsLocks(String gid) {
-        Optional<GlobalTransaction> found = transactions.find(gid);
-        return found.isPresent()
-                && (found.get().status() == TransactionStatus.PREPARED
-                        || found.get().status() == TransactionStatus.ABORTING
-                        // A saga that is being resumed may still be compensated.
-                        || (found.get().hasEngine() && !found.get().hasEnded()));
+        return service.locals().stream().mapToLong(each -> each.machine().all().size()).sum();
     }
 }

@@ -7,17 +7,14 @@ import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.kernel.group.GroupInfo;
-import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
-import io.mainstay.platform.Threads;
+import io.mainstay.kernel.runtime.ReplicatedService;
+import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.Stats;
 import io.mainstay.transactions.api.RowLocks;
 
-import org.jspecify.annotations.Nullable;
-
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,7 +28,7 @@ public final class TransactionDomain implements Domain {
     private final DomainContext context;
     private final TransactionService transactions;
     private final RowLockService locks;
-    private Threads.@Nullable Handle maintenance;
+    private final List<ReplicatedService<?, ?>> services = new ArrayList<>();
 
     private TransactionDomain(DomainContext context) {
         this.context = context;
@@ -46,6 +43,8 @@ public final class TransactionDomain implements Domain {
         }
         this.locks =
                 new RowLockService(transactions, () -> context.placement().placement().queues());
+        services.addAll(transactions.services());
+        services.add(locks.service());
     }
 
     public static DomainFactory factory() {
@@ -69,41 +68,22 @@ public final class TransactionDomain implements Domain {
 
     @Override
     public List<StateMachine<?, ?>> machines(GroupInfo group) {
-        if (group.kind() != GroupKind.DATA) {
-            return List.of();
-        }
-        List<StateMachine<?, ?>> machines = new ArrayList<>(transactions.jobs().machines(group));
-        machines.addAll(transactions.topics().machines(group));
-        machines.addAll(transactions.discrepancyStore().machines(group));
-        machines.add(transactions.machineFor(group));
-        machines.add(locks.machineFor(group));
-        return machines;
+        return ReplicatedService.machinesFor(group, services);
     }
 
     @Override
     public void start(RaftGroups groups) {
-        transactions.start(groups);
+        ServiceRuntime runtime = context.services().get(ServiceRuntime.class);
+        services.forEach(service -> service.start(runtime));
+        transactions.start(runtime, groups.nodeId());
         context.services().register(GlobalTransactionCoordinator.class, transactions);
-        locks.start(groups);
         context.services().register(RowLocks.class, locks);
-        transactions.jobs().start(groups);
-        transactions.topics().start(groups);
-        transactions.discrepancyStore().start(groups);
     }
 
     @Override
     public void onListening() {
         transactions.onHeadsReady();
-        maintenance =
-                context.platform()
-                        .threads()
-                        .every(
-                                "mainstay-transactions",
-                                Duration.ofSeconds(1),
-                                () -> {
-                                    locks.releaseStaleLocks();
-                                    transactions.jobs().tick();
-                                });
+        locks.startReleasingStaleLocks();
     }
 
     @Override
@@ -175,9 +155,6 @@ public final class TransactionDomain implements Domain {
 
     @Override
     public void close() {
-        if (maintenance != null) {
-            maintenance.close();
-        }
-        transactions.close();
+        services.forEach(ReplicatedService::close);
     }
 }

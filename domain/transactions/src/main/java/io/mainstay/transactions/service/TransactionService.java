@@ -4,12 +4,12 @@ import io.mainstay.common.Check;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
-import io.mainstay.kernel.group.GroupKind;
-import io.mainstay.kernel.group.RaftGroup;
-import io.mainstay.kernel.group.RaftGroups;
-import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.runtime.EncodedCommand;
+import io.mainstay.kernel.runtime.LeaderContext;
+import io.mainstay.kernel.runtime.ReplicatedService;
+import io.mainstay.kernel.runtime.Result;
+import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.platform.Platform;
-import io.mainstay.platform.Threads;
 import io.mainstay.transactions.api.BranchCaller;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
@@ -39,6 +39,7 @@ import io.mainstay.transactions.command.GlobalTransactionCommand.Submit;
 import io.mainstay.transactions.command.GlobalTransactionCommand.SubmitWithOptions;
 import io.mainstay.transactions.command.GlobalTransactionCommand.UpdateBranch;
 import io.mainstay.transactions.command.TransactionCommandCodec;
+import io.mainstay.transactions.state.TransactionMachine;
 
 import org.jspecify.annotations.Nullable;
 
@@ -50,13 +51,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /// Implements [GlobalTransactionCoordinator] on this node.
 ///
@@ -64,9 +66,12 @@ import java.util.function.Supplier;
 /// command → raft group of the gid → TransactionMachine → InFlightBranchCalls → BranchCaller
 ///                   ▲──────────── call results, proposed as commands ◄──────────────┘
 /// ```
-/// Created before the raft groups, which call [#machineFor]. Call [#start] once they run, and
-/// [#onHeadsReady] once the heads have started.
-public final class TransactionService implements GlobalTransactionCoordinator, AutoCloseable {
+/// Writes and [#read] work on any node. [#find], [#list], [#await] and [#stats] see only the local
+/// replicas.
+///
+/// Created before the raft groups. Call [#start] once they run, and [#onHeadsReady] once the heads
+/// have started.
+public final class TransactionService implements GlobalTransactionCoordinator {
 
     private static final Duration TICK_INTERVAL = Duration.ofMillis(100);
     private static final Duration PURGE_INTERVAL = Duration.ofSeconds(1);
@@ -75,18 +80,17 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
     private final Supplier<SlotMap> slots;
     private final TransactionConfig config;
     private final BranchCallerRegistry callers = new BranchCallerRegistry();
-    private final Map<Integer, TransactionGroup> groups = new ConcurrentSkipListMap<>();
+    private final ReplicatedService<TransactionMachine, TransactionOutcome> service;
+    private final Map<Integer, TransactionGroup> groups;
     private final TransactionWaiters waiters;
     private final TransactionStatsCache statsCache;
-    private final List<Threads.Handle> running = new ArrayList<>();
     private final GroupAffinity affinity;
-    private final JobService jobs = new JobService(this);
+    private final JobService jobs;
     private final MessageTopicService topics = new MessageTopicService(callers);
     private final DiscrepancyStore discrepancyStore = new DiscrepancyStore();
     private final IntSupplier formatLevel;
     private volatile @Nullable SnowflakeIds idGenerator;
     private volatile boolean paused;
-    private volatile boolean areHeadsReady;
 
     /// @param slots maps the gid of a new transaction to its raft group
     /// @param formatLevel the level that the cluster writes
@@ -98,22 +102,23 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
         this.formatLevel = formatLevel;
         this.platform = platform;
         this.slots = slots;
+        this.jobs = new JobService(this, platform.clock());
+        this.service = TransactionGroup.newService(GroupInfo::isData, this::onChange);
+        this.groups = service.perReplica(replica -> new TransactionGroup(replica, callers));
         this.affinity = new GroupAffinity(slots, groups);
         this.config = config;
         this.waiters = new TransactionWaiters(platform.clock(), this::lookUp);
         this.statsCache = new TransactionStatsCache(platform.clock(), groups.values());
     }
 
-    /// Returns the state machine for a data raft group.
-    public StateMachine<?, ?> machineFor(GroupInfo group) {
-        return groups.computeIfAbsent(group.id(), _ -> createGroup()).machine();
+    /// Returns the services of transactions, jobs, message topics and discrepancies.
+    List<ReplicatedService<?, ?>> services() {
+        return List.of(jobs.service(), topics.service(), discrepancyStore.service(), service);
     }
 
-    private TransactionGroup createGroup() {
-        TransactionGroup group = new TransactionGroup(callers);
-        group.view().onChange(statsCache::onChange);
-        group.view().onChange(waiters::onChange);
-        return group;
+    private void onChange(GlobalTransaction transaction) {
+        statsCache.onChange(transaction);
+        waiters.onChange(transaction);
     }
 
     /// Stops calls to branches, jobs and timeouts for the life of this process. The calls stay due
@@ -123,33 +128,34 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
         callers.pause();
     }
 
-    boolean isPaused() {
-        return paused;
+    /// Starts the periodic work. Call after the [#services] have started.
+    void start(ServiceRuntime runtime, int nodeId) {
+        idGenerator = new SnowflakeIds(platform.clock()::wallMs, nodeId);
+        runtime.every(TICK_INTERVAL, this::tick);
+        runtime.every(PURGE_INTERVAL, this::purgeEnded);
     }
 
-    /// Starts accepting changes. Call after the raft groups have started.
-    public void start(RaftGroups raftGroups) {
-        idGenerator = new SnowflakeIds(platform.clock()::wallMs, raftGroups.nodeId());
-        for (RaftGroup group : raftGroups.hosted(GroupKind.DATA)) {
-            groupById(group.id()).start(group, platform.clock());
+    /// Resumes the pending branch calls, timers and jobs. Call after the heads have registered their
+    /// branch callers. Commands such as `restore` open the data without heads, and never call it.
+    void onHeadsReady() {
+        service.onReplica(
+                replica -> {
+                    TransactionGroup group =
+                            Check.present(
+                                    groups.get(replica.id()), "the transactions of a replica");
+                    group.resumeCalls();
+                    if (!paused) {
+                        group.startTimers(platform.clock());
+                    }
+                    return LeaderContext.NOTHING_TO_CLOSE;
+                });
+        if (!paused) {
+            jobs.startFiring();
         }
-        Threads threads = platform.threads();
-        running.add(threads.every("mainstay-transactions", TICK_INTERVAL, this::tick));
-        running.add(threads.every("mainstay-history", PURGE_INTERVAL, this::purgeEnded));
-    }
-
-    /// Resumes the pending branch calls. Call after the heads have registered their branch callers.
-    public void onHeadsReady() {
-        groups.values().forEach(TransactionGroup::resumeCalls);
-        areHeadsReady = true;
     }
 
     private void tick() {
         affinity.rotate();
-        // Commands such as `restore` open the data without heads, and must not fire timers.
-        if (areHeadsReady && !paused) {
-            groups.values().forEach(TransactionGroup::tick);
-        }
         waiters.tick();
     }
 
@@ -161,11 +167,6 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
                         ? config.maxRetained() / (double) retained
                         : 1;
         groups.values().forEach(group -> group.purgeEnded(retainedFraction, config.retentionMs()));
-    }
-
-    private TransactionGroup groupById(int group) {
-        return Check.present(
-                groups.get(group), "Raft group %d has no transaction state machine", group);
     }
 
     @Override
@@ -220,8 +221,7 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
         prepare(slotGroup(draft.gid()), draft, done);
     }
 
-    private void prepare(
-            TransactionGroup group, TransactionDraft draft, Consumer<TransactionOutcome> done) {
+    private void prepare(int group, TransactionDraft draft, Consumer<TransactionOutcome> done) {
         resolve(
                 draft,
                 expanded -> begin(group, expanded, new Prepare(expanded), false, done),
@@ -288,20 +288,21 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
             onResolved.accept(draft);
             return;
         }
-        groupOf(draft.gid())
-                .read(
-                        () -> {
-                            if (lookUp(draft.gid()) == null) {
-                                topics.resolve(draft, onResolved, onRejected);
-                            } else {
-                                onResolved.accept(draft.withBranches(List.of()));
-                            }
-                        },
-                        onRejected);
+        read(
+                draft.gid(),
+                found -> {
+                    if (found instanceof NotFound) {
+                        topics.resolve(draft, onResolved, onRejected);
+                    } else if (found instanceof Done) {
+                        onResolved.accept(draft.withBranches(List.of()));
+                    } else {
+                        onRejected.accept(found);
+                    }
+                });
     }
 
     private void begin(
-            TransactionGroup group,
+            int group,
             TransactionDraft draft,
             GlobalTransactionCommand command,
             boolean ending,
@@ -412,13 +413,25 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
 
     @Override
     public void read(String gid, Consumer<TransactionOutcome> done) {
-        groupOf(gid)
-                .read(
-                        () -> {
-                            GlobalTransaction found = lookUp(gid);
-                            done.accept(found == null ? new NotFound() : new Done(found));
-                        },
-                        done);
+        service.read(
+                groupOf(gid),
+                TransactionQueries.FIND,
+                gid,
+                result -> done.accept(TransactionGroup.outcomeOf(result)));
+    }
+
+    /// Selects the transactions that may still roll back, from all raft groups.
+    void findNeedingLocks(List<String> gids, Consumer<Result<Set<String>>> done) {
+        service.readAll(
+                TransactionQueries.NEEDING_LOCKS,
+                gids,
+                result ->
+                        done.accept(
+                                result.map(
+                                        found ->
+                                                found.stream()
+                                                        .flatMap(List::stream)
+                                                        .collect(Collectors.toSet()))));
     }
 
     @Override
@@ -448,7 +461,7 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
     }
 
     private void propose(
-            TransactionGroup group,
+            int group,
             GlobalTransactionCommand command,
             boolean ending,
             Consumer<TransactionOutcome> done) {
@@ -470,23 +483,27 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
                                     .formatted(bytes.remaining(), TransactionLimits.MAX_BYTES)));
             return;
         }
-        group.submit(level, bytes, ending, done);
+        service.write(
+                group,
+                new EncodedCommand(level, bytes, ending),
+                result -> done.accept(TransactionGroup.outcomeOf(result)));
     }
 
-    private TransactionGroup slotGroup(String gid) {
-        return groupById(slots.get().groupOf("", gid));
+    private int slotGroup(String gid) {
+        return slots.get().groupOf("", gid);
     }
 
     /// Finds the transaction's raft group. An existing transaction stays in its group when slots
     /// move.
-    private TransactionGroup groupOf(String gid) {
-        TransactionGroup bySlot = slotGroup(gid);
-        if (bySlot.view().find(gid) != null) {
+    private int groupOf(String gid) {
+        int bySlot = slotGroup(gid);
+        TransactionGroup usual = groups.get(bySlot);
+        if (usual != null && usual.view().find(gid) != null) {
             return bySlot;
         }
-        for (TransactionGroup group : groups.values()) {
-            if (group.view().find(gid) != null) {
-                return group;
+        for (var replica : service.locals()) {
+            if (replica.machine().view().find(gid) != null) {
+                return replica.id();
             }
         }
         return bySlot;
@@ -540,7 +557,8 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
         groups.values().forEach(group -> all.addAll(group.view().all()));
         // Transactions above the retention limits are purged periodically.
         boolean isComplete =
-                all.size() < config.maxRetained() * 9L / 10
+                service.hostsAllDataGroups()
+                        && all.size() < config.maxRetained() * 9L / 10
                         && report.windowMs() < config.retentionMs() / 2;
         List<TransactionDiscrepancy> found =
                 TransactionReconciler.reconcile(
@@ -558,11 +576,5 @@ public final class TransactionService implements GlobalTransactionCoordinator, A
     @Override
     public void await(String gid, Duration max, Consumer<Optional<GlobalTransaction>> done) {
         waiters.add(gid, max, done);
-    }
-
-    /// Stops the background threads. Calls in flight are repeated after the next start.
-    @Override
-    public void close() {
-        running.forEach(Threads.Handle::close);
     }
 }

@@ -63,7 +63,7 @@ public final class TransactionMachine
     private static final Comparator<GlobalTransaction> BY_NUMBER =
             Comparator.comparingLong(GlobalTransaction::number);
 
-    private final Consumer<BranchCall> calls;
+    private volatile Consumer<BranchCall> calls;
     private final GlobalTransactionView view;
 
     /// Keyed by [GlobalTransaction#dueMs].
@@ -81,6 +81,16 @@ public final class TransactionMachine
     public TransactionMachine(GlobalTransactionView view, Consumer<BranchCall> calls) {
         this.view = view;
         this.calls = calls;
+    }
+
+    /// Replaces the receiver of branch calls. Calls that were requested earlier are among the
+    /// [pending ones][#forEachPendingCall]. Any thread.
+    public void sendCallsTo(Consumer<BranchCall> receiver) {
+        calls = receiver;
+    }
+
+    public GlobalTransactionView view() {
+        return view;
     }
 
     @Override

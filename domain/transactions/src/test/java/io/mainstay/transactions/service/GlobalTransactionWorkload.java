@@ -2,12 +2,14 @@ package io.mainstay.transactions.service;
 
 import static io.mainstay.kernel.group.SimHost.require;
 
-import io.mainstay.common.Check;
+import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.SimHost;
 import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.rpc.RpcTransport;
+import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchCaller;
 import io.mainstay.transactions.api.BranchLeg;
@@ -18,6 +20,7 @@ import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest
 import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionMode;
+import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionPolicy;
 import io.mainstay.transactions.api.TransactionStatus;
 import io.mainstay.transactions.command.GlobalTransactionCommand;
@@ -31,6 +34,7 @@ import io.mainstay.transactions.command.GlobalTransactionCommand.ReportSaga;
 import io.mainstay.transactions.command.GlobalTransactionCommand.Submit;
 import io.mainstay.transactions.command.GlobalTransactionCommand.UpdateBranch;
 import io.mainstay.transactions.command.TransactionCommandCodec;
+import io.mainstay.transactions.state.TransactionMachine;
 
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -60,37 +64,33 @@ final class GlobalTransactionWorkload implements SimWorkload {
 
     private final SimulatedBranches branches;
     private final UnaryOperator<BranchCaller> callerWrapper;
-    private final UnaryOperator<RaftGroup> groupWrapper;
+    private final boolean resumesCalls;
     private final Map<SimHost, Map<Integer, TransactionGroup>> byHost = new IdentityHashMap<>();
+    private final Map<SimHost, ReplicatedService<TransactionMachine, TransactionOutcome>> services =
+            new IdentityHashMap<>();
     private final Map<Integer, Integer> commands = new TreeMap<>();
 
     GlobalTransactionWorkload() {
-        this(
-                new SimulatedBranches(true),
-                callerWrapper -> callerWrapper,
-                groupWrapper -> groupWrapper);
+        this(new SimulatedBranches(true), callerWrapper -> callerWrapper, true);
     }
 
     /// @param callerWrapper plants a bug between the nodes and the services
-    /// @param groupWrapper plants a bug between the transactions and their raft group
+    /// @param resumesCalls false plants a bug: a new leader does not resume pending calls
     GlobalTransactionWorkload(
             SimulatedBranches branches,
             UnaryOperator<BranchCaller> callerWrapper,
-            UnaryOperator<RaftGroup> groupWrapper) {
+            boolean resumesCalls) {
         this.branches = branches;
         this.callerWrapper = callerWrapper;
-        this.groupWrapper = groupWrapper;
+        this.resumesCalls = resumesCalls;
     }
 
     @Override
     public List<StateMachine<?, ?>> machines(SimHost host, int group) {
-        BranchCallerRegistry callers = new BranchCallerRegistry();
-        callers.register(
-                "sim", callerWrapper.apply(withWorkflows(host, group, branches.callerFor(host))));
-        TransactionGroup created = new TransactionGroup(callers);
-        created.view().onChange(branches::onApplied);
-        byHost.computeIfAbsent(host, _ -> new TreeMap<>()).put(group, created);
-        return List.of(created.machine());
+        var service =
+                services.computeIfAbsent(
+                        host, _ -> TransactionGroup.newService(_ -> true, branches::onApplied));
+        return ReplicatedService.machinesFor(GroupInfo.of(group), List.of(service));
     }
 
     /// Simulates workflow applications, which report their result when they are resumed.
@@ -110,9 +110,10 @@ final class GlobalTransactionWorkload implements SimWorkload {
                 host.schedule(
                         TICK_NANOS,
                         () -> {
-                            Check.present(byHost.get(host), "a host without transactions")
-                                    .get(group)
-                                    .submit(finish(call.gid()), true, _ -> {});
+                            TransactionGroup hosted = byHost.get(host).get(group);
+                            if (hosted != null) {
+                                hosted.submitEnding(finish(call.gid()), _ -> {});
+                            }
                             done.accept(CallResult.SUCCESS);
                         });
             }
@@ -125,14 +126,26 @@ final class GlobalTransactionWorkload implements SimWorkload {
 
     @Override
     public void onNodeStarted(SimHost host) {
-        byHost.getOrDefault(host, Map.of())
-                .forEach(
-                        (group, transactionGroup) -> {
-                            transactionGroup.start(
-                                    groupWrapper.apply(host.group(group)), host.platform().clock());
-                            transactionGroup.resumeCalls();
-                            host.every(TICK_NANOS, transactionGroup::tick);
-                        });
+        var service = services.get(host);
+        service.start(
+                host.startRuntime(new PeerRpc(RpcTransport.STANDALONE), UnaryOperator.identity()));
+        byHost.put(
+                host,
+                service.perReplica(
+                        replica -> {
+                            BranchCallerRegistry callers = new BranchCallerRegistry();
+                            callers.register(
+                                    "sim",
+                                    callerWrapper.apply(
+                                            withWorkflows(
+                                                    host, replica.id(), branches.callerFor(host))));
+                            TransactionGroup group = new TransactionGroup(replica, callers);
+                            if (resumesCalls) {
+                                group.resumeCalls();
+                            }
+                            group.startTimers(host.platform().clock());
+                            return group;
+                        }));
     }
 
     @Override

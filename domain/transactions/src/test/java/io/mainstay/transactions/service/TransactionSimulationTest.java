@@ -3,7 +3,6 @@ package io.mainstay.transactions.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.group.FaultMix;
-import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.SimulationRunner;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchCaller;
@@ -12,8 +11,6 @@ import io.mainstay.transactions.api.CallResult.Kind;
 
 import org.junit.jupiter.api.Test;
 
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -30,6 +27,21 @@ class TransactionSimulationTest {
     }
 
     @Test
+    void transactionsStayAtomicWhileReplicasMove() {
+        SimulationRunner.run(
+                "domain/transactions TransactionSimulationTest#transactionsStayAtomicWhileReplicasMove",
+                1,
+                4,
+                () ->
+                        FaultMix.allFaultsWith(
+                                mix -> {
+                                    mix.replicaMoveMs = 600;
+                                    mix.opMs = 20;
+                                }),
+                GlobalTransactionWorkload::new);
+    }
+
+    @Test
     void everyTransactionEndsAtomically() {
         SimulationRunner.run(
                 "domain/transactions TransactionSimulationTest#everyTransactionEndsAtomically",
@@ -40,9 +52,7 @@ class TransactionSimulationTest {
     }
 
     private static String firstFailure(
-            boolean barrier,
-            UnaryOperator<BranchCaller> callerWrapper,
-            UnaryOperator<RaftGroup> groupWrapper) {
+            boolean barrier, UnaryOperator<BranchCaller> callerWrapper, boolean resumesCalls) {
         return String.valueOf(
                 SimulationRunner.firstFailure(
                         SEEDS_FOR_A_BUG,
@@ -52,7 +62,7 @@ class TransactionSimulationTest {
                                 new GlobalTransactionWorkload(
                                         new SimulatedBranches(barrier),
                                         callerWrapper,
-                                        groupWrapper)));
+                                        resumesCalls)));
     }
 
     private static UnaryOperator<BranchCaller> mapResults(
@@ -73,12 +83,7 @@ class TransactionSimulationTest {
 
     @Test
     void missingBarrierIsDetected() {
-        assertThat(
-                        firstFailure(
-                                false,
-                                callerWrapper -> callerWrapper,
-                                groupWrapper -> groupWrapper))
-                .contains("effects");
+        assertThat(firstFailure(false, callerWrapper -> callerWrapper, true)).contains("effects");
     }
 
     @Test
@@ -89,8 +94,7 @@ class TransactionSimulationTest {
                                 result.kind() == Kind.UNKNOWN
                                         ? Optional.empty()
                                         : Optional.of(result));
-        assertThat(firstFailure(true, dropsUnknown, groupWrapper -> groupWrapper))
-                .contains("did not converge");
+        assertThat(firstFailure(true, dropsUnknown, true)).contains("did not converge");
     }
 
     @Test
@@ -102,31 +106,13 @@ class TransactionSimulationTest {
                                         result.kind() == Kind.UNKNOWN
                                                 ? CallResult.SUCCESS
                                                 : result));
-        assertThat(firstFailure(true, assumesSuccess, groupWrapper -> groupWrapper))
-                .contains("effects");
+        assertThat(firstFailure(true, assumesSuccess, true)).contains("effects");
     }
 
     /// Plants a leader that does not resume the pending calls of its predecessor.
     @Test
     void callsLostInFailoverAreDetected() {
-        UnaryOperator<RaftGroup> skipsResume =
-                delegate ->
-                        (RaftGroup)
-                                Proxy.newProxyInstance(
-                                        RaftGroup.class.getClassLoader(),
-                                        new Class<?>[] {RaftGroup.class},
-                                        (_, method, args) -> {
-                                            if (args != null
-                                                    && args[0] instanceof InFlightBranchCalls) {
-                                                return null;
-                                            }
-                                            try {
-                                                return method.invoke(delegate, args);
-                                            } catch (InvocationTargetException e) {
-                                                throw e.getCause();
-                                            }
-                                        });
-        assertThat(firstFailure(true, callerWrapper -> callerWrapper, skipsResume))
+        assertThat(firstFailure(true, callerWrapper -> callerWrapper, false))
                 .contains("did not converge");
     }
 }

@@ -103,10 +103,23 @@ record HalfMessageTransactions(GlobalTransactionCoordinator transactions)
             return;
         }
         // Submitting an unknown gid would create a new transaction without a message.
-        if (transactions.find(id).isEmpty()) {
-            done.accept(false);
+        if (transactions.find(id).isPresent()) {
+            submit(id, decided);
             return;
         }
+        // The local replica may lag, or the transaction is stored on other nodes.
+        transactions.read(
+                id,
+                found -> {
+                    if (found instanceof TransactionOutcome.Done) {
+                        submit(id, decided);
+                    } else {
+                        done.accept(false);
+                    }
+                });
+    }
+
+    private void submit(String id, Consumer<TransactionOutcome> decided) {
         transactions.submit(
                 new TransactionDraft(
                         id,

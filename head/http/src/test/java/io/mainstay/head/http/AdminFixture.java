@@ -20,6 +20,7 @@ import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
+import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.PublishAlarm;
 import io.mainstay.messaging.service.MessagingService;
@@ -156,7 +157,12 @@ public final class AdminFixture implements AutoCloseable {
         TopologyService topology =
                 new TopologyService(groups.meta(), groups.nodeId(), topologyMachine);
         topology.boot().get(60, TimeUnit.SECONDS);
-        if (!messaging.start(groups, topology, topologyMachine::addWatcher, TIMEOUT)) {
+        if (!messaging.start(
+                ServiceRuntime.standalone(groups, platform.clock()),
+                groups,
+                topology,
+                topologyMachine::addWatcher,
+                TIMEOUT)) {
             throw new AssertionError("messaging did not start");
         }
         NodeServices services = new NodeServices();

@@ -67,14 +67,20 @@ record AclCalls(AclStore acls) {
         }
         acls.change(added, List.of())
                 .thenAccept(
-                        problem -> {
+                        outcome -> {
+                            String problem = outcome.message();
                             audit(call, "Creating", added, problem);
                             if (!problem.isEmpty()) {
                                 response.results().stream()
                                         .filter(each -> each.errorCode() == Errors.NONE.code())
                                         .forEach(
                                                 each ->
-                                                        each.setErrorCode(storeErrorCode())
+                                                        each.setErrorCode(
+                                                                        SettingsErrors.of(
+                                                                                        outcome,
+                                                                                        Errors
+                                                                                                .INVALID_REQUEST)
+                                                                                .code())
                                                                 .setErrorMessage(problem));
                             }
                             call.respond(response);
@@ -92,10 +98,6 @@ record AclCalls(AclStore acls) {
                 call.context().principal().getName(),
                 "%s %d ACLs (%s)".formatted(action, acls.size(), names),
                 problem.isEmpty() ? "done" : "not done");
-    }
-
-    private static short storeErrorCode() {
-        return Errors.COORDINATOR_NOT_AVAILABLE.code();
     }
 
     /// Returns an error message, or `null` if the ACL is valid. Rejects ACLs that could never take
@@ -205,13 +207,19 @@ record AclCalls(AclStore acls) {
         }
         acls.change(List.of(), removed)
                 .thenAccept(
-                        problem -> {
+                        outcome -> {
+                            String problem = outcome.message();
                             audit(call, "Deleting", removed, problem);
                             if (!problem.isEmpty()) {
                                 response.filterResults()
                                         .forEach(
                                                 each ->
-                                                        each.setErrorCode(storeErrorCode())
+                                                        each.setErrorCode(
+                                                                        SettingsErrors.of(
+                                                                                        outcome,
+                                                                                        Errors
+                                                                                                .INVALID_REQUEST)
+                                                                                .code())
                                                                 .setErrorMessage(problem)
                                                                 .setMatchingAcls(List.of()));
                             }

@@ -200,10 +200,12 @@ record ConfigCalls(TopicStore logs, GroupConfigs groups, BrokerConfigs broker) {
                             one -> one.getValue() == null && GroupSetting.of(one.getKey()) == null);
             return groups.alter(name, changes, validateOnly)
                     .thenApply(
-                            problem ->
-                                    problem.isEmpty()
-                                            ? new AlterResult(Errors.NONE, null)
-                                            : new AlterResult(Errors.INVALID_CONFIG, problem));
+                            outcome ->
+                                    new AlterResult(
+                                            SettingsErrors.of(outcome, Errors.INVALID_CONFIG),
+                                            outcome.message().isEmpty()
+                                                    ? null
+                                                    : outcome.message()));
         }
         boolean isBroker = type == ConfigResource.Type.BROKER.id();
         if (isBroker && changes.values().stream().allMatch(Objects::isNull)) {

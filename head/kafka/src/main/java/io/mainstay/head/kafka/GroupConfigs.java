@@ -2,6 +2,7 @@ package io.mainstay.head.kafka;
 
 import io.mainstay.topics.api.GroupSetting;
 import io.mainstay.topics.api.GroupSettingStore;
+import io.mainstay.topics.api.SettingsOutcome;
 
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -55,13 +56,15 @@ record GroupConfigs(GroupSettingStore settings) {
         return setting.isNumber() ? ConfigType.INT : ConfigType.STRING;
     }
 
-    /// @return an empty string on success, or the reason why nothing was changed
-    CompletableFuture<String> alter(
+    CompletableFuture<SettingsOutcome> alter(
             String group, Map<String, @Nullable String> changes, boolean validateOnly) {
         String problem =
                 group.isEmpty() ? "Group name must not be empty" : GroupSetting.validate(changes);
         return problem != null || validateOnly
-                ? CompletableFuture.completedFuture(problem == null ? "" : problem)
+                ? CompletableFuture.completedFuture(
+                        problem == null
+                                ? SettingsOutcome.DONE
+                                : new SettingsOutcome.Invalid(problem))
                 : settings.change(group, changes);
     }
 }

@@ -5,6 +5,7 @@ import io.mainstay.topics.api.QuotaEntity;
 import io.mainstay.topics.api.QuotaKind;
 import io.mainstay.topics.api.QuotaStore;
 import io.mainstay.topics.api.QuotaStore.Change;
+import io.mainstay.topics.api.SettingsOutcome;
 
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -52,7 +53,8 @@ record QuotaCalls(QuotaStore quotas) {
         }
         quotas.change(changes)
                 .thenAccept(
-                        problem -> {
+                        outcome -> {
+                            String problem = outcome.message();
                             AuditLog.log(
                                     call.context().principal().getName(),
                                     "Changing " + changes.size() + " quotas",
@@ -60,14 +62,16 @@ record QuotaCalls(QuotaStore quotas) {
                             if (!problem.isEmpty()) {
                                 entries.stream()
                                         .filter(each -> each.errorCode() == Errors.NONE.code())
-                                        .forEach(each -> fail(each, problem));
+                                        .forEach(each -> fail(each, outcome));
                             }
                             call.respond(response);
                         });
     }
 
-    private static void fail(AlterClientQuotasResponseData.EntryData entry, String problem) {
-        entry.setErrorCode(Errors.COORDINATOR_NOT_AVAILABLE.code()).setErrorMessage(problem);
+    private static void fail(
+            AlterClientQuotasResponseData.EntryData entry, SettingsOutcome outcome) {
+        entry.setErrorCode(SettingsErrors.of(outcome, Errors.INVALID_REQUEST).code())
+                .setErrorMessage(outcome.message());
     }
 
     private static AlterClientQuotasResponseData.EntryData responseEntryFor(

@@ -2,9 +2,12 @@ package io.mainstay.kernel.group.engine;
 
 import io.mainstay.kernel.journal.Journal;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 
 /// Pins the files of a running node, so that one backup at a time can copy them. While they are
 /// pinned, no snapshot starts, so every file that a snapshot refers to remains valid. The journal
@@ -17,7 +20,9 @@ final class BackupFilePin {
     private final Journal journal;
     private final WorkSignal driverSignal;
     private final WorkSignal applySignal;
-    private final AtomicBoolean inUse = new AtomicBoolean();
+
+    /// The activity that has exclusive use of the files, or null.
+    private final AtomicReference<@Nullable String> owner = new AtomicReference<>();
 
     /// Set between two iterations of the apply thread.
     private volatile boolean pinned;
@@ -32,14 +37,26 @@ final class BackupFilePin {
         return pinned;
     }
 
+    /// Excludes backups and replica changes until [#release].
+    ///
+    /// @throws IOException if another one is in progress
+    void acquire(String activity) throws IOException {
+        String other = owner.compareAndExchange(null, activity);
+        if (other != null) {
+            throw new IOException(other + " is already in progress");
+        }
+    }
+
+    void release() {
+        owner.set(null);
+    }
+
     /// Pins the files until the result is closed. No new snapshot starts after this returns. Do not
     /// call it on a kernel thread.
     ///
-    /// @throws IOException if another backup has pinned them
+    /// @throws IOException if another backup or a replica change is in progress
     Closeable pin() throws IOException {
-        if (!inUse.compareAndSet(false, true)) {
-            throw new IOException("a backup of this node is already in progress");
-        }
+        acquire("a backup of this node");
         applySignal.runExclusively(() -> pinned = true);
         driverSignal.runExclusively(() -> journal.retainSegments(true));
         AtomicBoolean open = new AtomicBoolean(true);
@@ -47,7 +64,7 @@ final class BackupFilePin {
             if (open.getAndSet(false)) {
                 driverSignal.runExclusively(() -> journal.retainSegments(false));
                 pinned = false;
-                inUse.set(false);
+                release();
             }
         };
     }

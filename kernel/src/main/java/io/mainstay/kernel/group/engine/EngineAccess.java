@@ -25,6 +25,8 @@ import org.apache.kafka.raft.RaftLog;
 import org.apache.kafka.raft.RaftMessage;
 import org.apache.kafka.raft.RaftMessageQueue;
 import org.apache.kafka.raft.RaftResponse;
+import org.apache.kafka.raft.ReplicaKey;
+import org.apache.kafka.raft.VoterSet;
 import org.apache.kafka.raft.internals.KRaftControlRecordStateMachine;
 import org.apache.kafka.server.common.serialization.RecordSerde;
 
@@ -43,6 +45,7 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 /// The only class that accesses non-public members of Kafka's raft engine. The constructor that
 /// takes a queue, a memory pool and a random source is package-private, and one upstream defect
@@ -163,6 +166,21 @@ public final class EngineAccess {
     /// Ids of the voters of the latest voter set in the log.
     static Set<Integer> voters(KafkaRaftClient<?> client) {
         return controlRecords(client).lastVoterSet().voterIds();
+    }
+
+    /// Like [#voters(KafkaRaftClient)], without an earlier replica of this node.
+    static Set<Integer> voters(KafkaRaftClient<?> client, ReplicaKey self) {
+        VoterSet latest = controlRecords(client).lastVoterSet();
+        Set<Integer> ids = latest.voterIds();
+        if (!ids.contains(self.id()) || latest.isVoter(self)) {
+            return ids;
+        }
+        return ids.stream().filter(id -> id != self.id()).collect(Collectors.toSet());
+    }
+
+    /// Returns the offset of the latest voter set in the log, or -1 if it is the initial one.
+    static long lastVoterSetOffset(KafkaRaftClient<?> client) {
+        return controlRecords(client).lastVoterSetOffset().orElse(-1);
     }
 
     /// Whether the message is a BeginQuorumEpoch response from a node that has stopped being a

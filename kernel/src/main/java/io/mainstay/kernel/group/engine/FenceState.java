@@ -12,6 +12,7 @@ import org.slf4j.LoggerFactory;
 /// in service → fenced              a failure; the group's rebuilder takes over
 /// fenced     → in service          a rebuild succeeded
 /// any state  → permanently fenced  a failure that only a restart of the node can repair
+/// any state  → removed             the replica is deleted; a permanent fence without a failure
 /// ```
 final class FenceState {
 
@@ -73,6 +74,19 @@ final class FenceState {
         if (requested.permanent()) {
             group.proposals.forwarder().failAll("raft group " + group.name + " is fenced", true);
         }
+        group.wakeApplier();
+        group.wakeDriver();
+    }
+
+    /// Takes a replica that is about to be deleted out of service, and fails its proposals.
+    void remove() {
+        String reason = "the replica of raft group " + group.name + " was removed from this node";
+        synchronized (this) {
+            fence = new Fence("its removal", new ReplicaRemovedException(reason), -1, true);
+            group.leaderTerm = -1;
+        }
+        group.proposals.failAll(reason);
+        group.proposals.forwarder().failAll(reason, true);
         group.wakeApplier();
         group.wakeDriver();
     }

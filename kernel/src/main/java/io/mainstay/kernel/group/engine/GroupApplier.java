@@ -113,6 +113,10 @@ public final class GroupApplier implements RelocationSource, SnapshotSource {
         return group;
     }
 
+    StateMachineSet machines() {
+        return machines;
+    }
+
     boolean isStopped() {
         return stopped;
     }

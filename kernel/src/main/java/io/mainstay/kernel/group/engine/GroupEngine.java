@@ -179,6 +179,12 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         }
     }
 
+    /// Frees what the engine of a removed replica holds of the node's shared resources.
+    void close() {
+        peers.forwardedProposals().expireUploads();
+        peers.channel().abortSnapshotFetch();
+    }
+
     /// Resigns if the log has a newer format than this release can apply, so that another voter can
     /// lead.
     private void resignIfOutdated() {
@@ -380,6 +386,7 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
             group.soleVoter = peers.reads().isOnlyVoter();
             group.hasLiveLeader = EngineAccess.hasLiveLeader(client, time.milliseconds());
             group.followers = progress.sample(client, group.nodeId, time.milliseconds());
+            peers.membership().repair();
             nextStatusAt = now + STATUS_INTERVAL_NANOS;
         }
         long committed = group.log.committedEnd();

@@ -20,6 +20,7 @@ import io.mainstay.platform.Platform;
 
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.raft.KafkaRaftClient;
+import org.apache.kafka.raft.ReplicaKey;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -44,6 +45,23 @@ record GroupFactory(
         WorkSignal driverSignal,
         WorkSignal applySignal,
         AtomicBoolean snapshotFetchInFlight) {
+
+    /// Returns a factory for groups that were added to the directory later.
+    GroupFactory withIdentity(NodeIdentity changed) {
+        return new GroupFactory(
+                config,
+                platform,
+                journal,
+                wiring,
+                changed,
+                initialVoters,
+                payloadCache,
+                outbox,
+                commit,
+                driverSignal,
+                applySignal,
+                snapshotFetchInFlight);
+    }
 
     /// Creates empty storage, into which the caller replays the journal.
     GroupStorage newStorage(int id) throws IOException {
@@ -137,7 +155,7 @@ record GroupFactory(
         KafkaRaftClient<ByteBuffer> client =
                 EngineAccess.newClient(
                         identity.nodeId(),
-                        identity.directoryId(),
+                        identity.replicaId(storage.id()),
                         channel,
                         queue,
                         storage.log(),
@@ -169,11 +187,12 @@ record GroupFactory(
                             }
                         });
         client.initialize(Map.of(), storage.store(), new Metrics(), ignored -> {});
+        ReplicaKey self = ReplicaKey.of(identity.nodeId(), identity.replicaId(storage.id()));
         ReadIndex reads =
                 new ReadIndex(
                         group,
                         client,
-                        () -> EngineAccess.voters(client),
+                        () -> EngineAccess.voters(client, self),
                         outbox,
                         rules,
                         incarnation);

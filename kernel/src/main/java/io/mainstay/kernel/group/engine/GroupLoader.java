@@ -41,9 +41,14 @@ public final class GroupLoader {
     private final HostedGroups hosted;
     private NodeIdentity identity;
 
+    /// Shared by all groups, see [GroupRebuilder].
+    private final Semaphore rebuildPermit = new Semaphore(1);
+
     /// @param identity the directory's identity, which an upgrade or a reset may have changed
     /// @param removedGroupIds the groups that no longer have a replica on this node
-    public record Result(NodeIdentity identity, List<Integer> removedGroupIds) {}
+    /// @param changer adds and removes replicas from now on
+    public record Result(
+            NodeIdentity identity, List<Integer> removedGroupIds, ReplicaChanger changer) {}
 
     /// @param hosted receives the loaded groups
     public GroupLoader(
@@ -117,11 +122,10 @@ public final class GroupLoader {
             SnapshotStore.deleteAll(platform.disk(), removedId);
             journal.release(removedId, journal.end());
         }
-        Semaphore rebuildPermit = new Semaphore(1);
         for (GroupStorage groupStorage : storage.values()) {
             StateMachineSet groupMachines =
                     new StateMachineSet(machines.apply(GroupInfo.of(groupStorage.id())));
-            hosted.add(createRunner(factory, groupStorage, groupMachines, rebuildPermit));
+            hosted.add(List.of(createRunner(factory, groupStorage, groupMachines)));
         }
         wiring.link().bulk().setHandler(new SnapshotServer(hosted::find, platform.threads()));
         wiring.link()
@@ -129,7 +133,10 @@ public final class GroupLoader {
                         identity.nodeId(),
                         identity.clusterId(),
                         new PeerReceiver(hosted, scheduler, wiring.link()));
-        return new Result(identity, removedGroupIds);
+        return new Result(
+                identity,
+                removedGroupIds,
+                new ReplicaChanger(factory, this, scheduler, hosted, machines));
     }
 
     /// Discards the journal's records of the data groups, which date from before the groups were
@@ -147,11 +154,8 @@ public final class GroupLoader {
         identity.write(platform.disk());
     }
 
-    private GroupRunner createRunner(
-            GroupFactory factory,
-            GroupStorage storage,
-            StateMachineSet machines,
-            Semaphore rebuildPermit)
+    /// Restores a group and creates its engine. Driver thread only, once that has started.
+    GroupRunner createRunner(GroupFactory factory, GroupStorage storage, StateMachineSet machines)
             throws IOException {
         int id = storage.id();
         LocalGroup group = factory.newGroup(storage);
@@ -161,7 +165,7 @@ public final class GroupLoader {
                     group.name);
             storage.reset();
         }
-        if (identity.bootstraps(id)) {
+        if (factory.identity().bootstraps(id)) {
             storage.bootstrapIfNew(factory.initialVoters());
         }
         if (storage.log().truncateToLatestSnapshot()) {
@@ -171,7 +175,11 @@ public final class GroupLoader {
         SnapshotListener snapshotListener =
                 (snapshot, timeMs) ->
                         scheduler.runOnDriver(
-                                () -> hosted.get(id).engine().onSnapshotWritten(snapshot, timeMs));
+                                () -> {
+                                    if (!group.isRemoved()) {
+                                        hosted.get(id).engine().onSnapshotWritten(snapshot, timeMs);
+                                    }
+                                });
         GroupApplier applier = factory.newApplier(group, storage, machines, snapshotListener);
         // Without its manifest a group has no voters and no engine, so startup fails.
         storage.snapshots().latestFor(storage.log().startOffset());

@@ -125,6 +125,11 @@ public final class GroupRebuilder {
         return failingRepeatedly;
     }
 
+    /// Whether another thread is reading the group's records, or has just read them.
+    boolean isReading() {
+        return state == State.READING;
+    }
+
     private void onFenced(Fence fence) {
         long now = group.clock.nanoTime();
         if (now - servingSince > BACKOFF_RESET_NANOS) {

@@ -1,13 +1,16 @@
 package io.mainstay.kernel.group.engine;
 
 import io.mainstay.common.Check;
+import io.mainstay.kernel.group.FormatLevel;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntSupplier;
 
 /// The raft groups with a replica on this node. Thread-safe.
 public final class HostedGroups {
@@ -15,10 +18,30 @@ public final class HostedGroups {
     private final List<GroupRunner> all = new CopyOnWriteArrayList<>();
     private final Map<Integer, GroupRunner> byId = new ConcurrentHashMap<>();
 
-    /// Adds a group whose id is higher than all others.
-    void add(GroupRunner runner) {
-        byId.put(runner.group().id, runner);
-        all.add(runner);
+    private volatile IntSupplier formatLevel = () -> FormatLevel.NEWEST;
+
+    /// Adds the groups, so that [#all] shows all of them or none.
+    void add(List<GroupRunner> runners) {
+        for (GroupRunner runner : runners) {
+            runner.group().limitFormatLevel(this::formatLevel);
+            byId.put(runner.group().id, runner);
+        }
+        all.addAll(runners);
+        all.sort(Comparator.comparingInt(runner -> runner.group().id));
+    }
+
+    void remove(List<GroupRunner> runners) {
+        all.removeAll(runners);
+        runners.forEach(runner -> byId.remove(runner.group().id));
+    }
+
+    /// See [io.mainstay.kernel.group.RaftGroups#limitFormatLevel].
+    public void limitFormatLevel(IntSupplier level) {
+        formatLevel = level;
+    }
+
+    int formatLevel() {
+        return formatLevel.getAsInt();
     }
 
     /// Returns a live list of the groups, ordered by id. Callers must not modify it.
@@ -27,7 +50,7 @@ public final class HostedGroups {
     }
 
     /// Returns null if the group has no replica on this node.
-    @Nullable GroupRunner find(int id) {
+    public @Nullable GroupRunner find(int id) {
         return byId.get(id);
     }
 

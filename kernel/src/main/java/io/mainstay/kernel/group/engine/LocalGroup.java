@@ -464,6 +464,12 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     }
 
     @Override
+    public boolean isRemoved() {
+        Fence current = fenceState.current();
+        return current != null && current.cause() instanceof ReplicaRemovedException;
+    }
+
+    @Override
     public long timeMs() {
         return time.nowMs(soleVoter);
     }
@@ -507,7 +513,7 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     }
 
     /// See [io.mainstay.kernel.group.RaftGroups#limitFormatLevel].
-    public void limitFormatLevel(IntSupplier level) {
+    void limitFormatLevel(IntSupplier level) {
         maxFormatLevel = level;
     }
 

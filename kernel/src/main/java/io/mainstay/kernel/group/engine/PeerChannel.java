@@ -297,6 +297,11 @@ final class PeerChannel implements NetworkChannel {
                 : Math.min(wait, delayedResponses.element().at - now);
     }
 
+    /// Aborts a snapshot transfer, so that other groups can fetch theirs.
+    void abortSnapshotFetch() {
+        snapshotFetcher.reset();
+    }
+
     boolean isWaitingForSync() {
         return snapshotFetcher.isWaitingForSync();
     }

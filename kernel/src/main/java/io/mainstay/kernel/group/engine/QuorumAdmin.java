@@ -34,8 +34,11 @@ public final class QuorumAdmin {
     public Set<Integer> followers(int group) {
         Set<Integer> active = new TreeSet<>();
         long now = clock.nanoTime();
-        hosted.get(group)
-                .group()
+        GroupRunner runner = hosted.find(group);
+        if (runner == null) {
+            return active;
+        }
+        runner.group()
                 .fetchedAt
                 .forEach(
                         (node, at) -> {
@@ -63,12 +66,12 @@ public final class QuorumAdmin {
         CompletableFuture<String> result = new CompletableFuture<>();
         scheduler.runOnDriver(
                 () -> {
-                    GroupEngine engine = hosted.get(id).engine();
-                    if (engine.group().leaderTerm < 0) {
+                    GroupRunner runner = hosted.find(id);
+                    if (runner == null || runner.group().leaderTerm < 0) {
                         result.complete("NOT_LEADER");
                         return;
                     }
-                    task.apply(engine)
+                    task.apply(runner.engine())
                             .whenComplete(
                                     (error, failure) ->
                                             result.complete(
@@ -79,7 +82,13 @@ public final class QuorumAdmin {
 
     /// See [io.mainstay.kernel.group.RaftGroups#resign].
     public void resign(int group, int successor) {
-        scheduler.runOnDriver(() -> hosted.get(group).engine().membership().resign(successor));
+        scheduler.runOnDriver(
+                () -> {
+                    GroupRunner runner = hosted.find(group);
+                    if (runner != null) {
+                        runner.engine().membership().resign(successor);
+                    }
+                });
     }
 
     /// See [io.mainstay.kernel.group.RaftGroups#resignAll].

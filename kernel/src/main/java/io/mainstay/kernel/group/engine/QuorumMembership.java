@@ -1,5 +1,8 @@
 package io.mainstay.kernel.group.engine;
 
+import io.mainstay.kernel.directory.NodeIdentity;
+import io.mainstay.kernel.group.RaftGroup;
+
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AddRaftVoterResponseData;
@@ -8,12 +11,17 @@ import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.raft.KafkaRaftClient;
+import org.apache.kafka.raft.LeaderState;
+import org.apache.kafka.raft.LeaderState.ReplicaState;
 import org.apache.kafka.raft.RaftRequest;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /// Adds and removes the voters of one raft group, one at a time, and transfers its leadership. Runs
 /// on the leader. Confined to the driver thread.
@@ -24,12 +32,21 @@ public final class QuorumMembership {
     /// Max time that appends are paused while a successor catches up.
     private static final long CATCH_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
+    /// A voter counts as replaced once another replica of its directory has fetched this much
+    /// later. A delayed frame of an earlier replica is never that old.
+    private static final long REPLACED_AFTER_MS = TimeUnit.SECONDS.toMillis(5);
+
     private final LocalGroup group;
     private final KafkaRaftClient<ByteBuffer> client;
     private final PeerChannel channel;
     private final String clusterId;
     private final EngineClock time;
     private @Nullable LeadershipTransfer transfer;
+
+    /// The last term that this replica led, and its start on the engine's clock.
+    private int ledTerm = -1;
+
+    private long leaderSinceMs;
 
     QuorumMembership(
             LocalGroup group,
@@ -55,7 +72,8 @@ public final class QuorumMembership {
                         .setClusterId(clusterId)
                         .setTimeoutMs(TIMEOUT_MS)
                         .setVoterId(node)
-                        .setVoterDirectoryId(directory)
+                        .setVoterDirectoryId(
+                                replicaId(EngineAccess::observerStates, node, directory))
                         .setListeners(InitialVoters.joinedEndpoints(node).toAddVoterRequest())
                         .setAckWhenCommitted(true));
     }
@@ -66,7 +84,86 @@ public final class QuorumMembership {
                 new RemoveRaftVoterRequestData()
                         .setClusterId(clusterId)
                         .setVoterId(node)
-                        .setVoterDirectoryId(directory));
+                        .setVoterDirectoryId(
+                                replicaId(EngineAccess::voterStates, node, directory)));
+    }
+
+    /// Returns the [id][NodeIdentity#replicaId] of the directory's replica that fetched last, or
+    /// the directory's own id if none is among `replicas`.
+    private Uuid replicaId(
+            Function<LeaderState<?>, List<ReplicaState>> replicas, int node, Uuid directory) {
+        return EngineAccess.quorum(client).maybeLeaderState().stream()
+                .flatMap(leader -> replicas.apply(leader).stream())
+                .filter(replica -> isReplicaOf(replica, node, directory))
+                .max(Comparator.comparingLong(QuorumMembership::lastFetchMs))
+                .map(QuorumMembership::replicaId)
+                .orElse(directory);
+    }
+
+    private static Uuid replicaId(ReplicaState replica) {
+        return replica.replicaKey().directoryId().orElse(Uuid.ZERO_UUID);
+    }
+
+    private static boolean isReplicaOf(ReplicaState replica, int node, Uuid directory) {
+        return replica.replicaKey().id() == node
+                && NodeIdentity.isReplicaOf(replicaId(replica), directory);
+    }
+
+    /// The engine's clock may be negative; exactly -1 stands for "never".
+    private static long lastFetchMs(ReplicaState replica) {
+        return replica.lastFetchTimestamp() == -1 ? Long.MIN_VALUE : replica.lastFetchTimestamp();
+    }
+
+    /// Completes what an interrupted voter change has left undone. Called periodically.
+    void repair() {
+        EngineAccess.quorum(client)
+                .maybeLeaderState()
+                .ifPresent(
+                        leader -> {
+                            resignIfRemoved(leader);
+                            removeReplacedVoter(leader);
+                        });
+    }
+
+    /// The engine resigns when the leader's own removal commits, but not if that request has timed
+    /// out before.
+    private void resignIfRemoved(LeaderState<?> leader) {
+        if (!EngineAccess.voters(client).contains(group.nodeId) && isVoterSetCommitted()) {
+            leader.requestResign();
+        }
+    }
+
+    private boolean isVoterSetCommitted() {
+        return EngineAccess.lastVoterSetOffset(client) < group.log.committedEnd();
+    }
+
+    /// Removes a voter whose node has deleted that replica and now has another one, which can then
+    /// be promoted. This happens if a replica is promoted while its node is deleting it.
+    private void removeReplacedVoter(LeaderState<?> leader) {
+        if (leader.epoch() != ledTerm) {
+            ledTerm = leader.epoch();
+            leaderSinceMs = time.milliseconds();
+        }
+        for (ReplicaState observer : EngineAccess.observerStates(leader)) {
+            int node = observer.replicaKey().id();
+            for (ReplicaState voter : EngineAccess.voterStates(leader)) {
+                if (node != group.nodeId
+                        && isReplicaOf(voter, node, replicaId(observer))
+                        && lastFetchMs(observer)
+                                > Math.max(lastFetchMs(voter), leaderSinceMs) + REPLACED_AFTER_MS) {
+                    // After a failure the next call tries again.
+                    var unused = removeVoter(node, replicaId(voter));
+                    return;
+                }
+            }
+        }
+    }
+
+    /// Whether this replica is in contact with another leader, and a committed voter set excludes it.
+    boolean isSettledObserver() {
+        return group.status().role() == RaftGroup.Role.OBSERVER
+                && group.hasLiveLeader()
+                && isVoterSetCommitted();
     }
 
     private CompletableFuture<String> submit(ApiMessage request) {

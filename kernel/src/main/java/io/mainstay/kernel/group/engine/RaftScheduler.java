@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -56,6 +57,11 @@ public final class RaftScheduler {
     /// The same tolerance for the deadline of lingering commands.
     private static final long COMMIT_TOLERANCE_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
+    /// Interval at which the conditions of [#runWhen] are checked.
+    private static final long CONDITION_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private record ConditionalTask(BooleanSupplier condition, Runnable task) {}
+
     private final Platform platform;
     private final Journal journal;
     private final GroupWiring wiring;
@@ -67,6 +73,9 @@ public final class RaftScheduler {
     public final CommitLinger commitLinger;
     private final WorkSignal preallocateSignal = new WorkSignal();
     private final Queue<Runnable> driverTasks = new ConcurrentLinkedQueue<>();
+
+    /// Guarded by the driver's lock.
+    private final List<ConditionalTask> conditionalTasks = new ArrayList<>();
 
     /// The groups that were not idle in the driver's current iteration.
     private final List<GroupRunner> ticked = new ArrayList<>();
@@ -105,7 +114,7 @@ public final class RaftScheduler {
     /// lock.
     private long inlineTimerAt;
 
-    /// @param hosted the groups with a replica on this node; the list may grow
+    /// @param hosted the groups with a replica on this node; the list may change
     /// @param onGroupReady runs when one of them first becomes ready
     public RaftScheduler(
             RaftGroupsConfig config,
@@ -142,6 +151,10 @@ public final class RaftScheduler {
         return relocator;
     }
 
+    BackupFilePin filePin() {
+        return filePin;
+    }
+
     /// See [BackupFilePin#pin].
     public Closeable pinFiles() throws IOException {
         return filePin.pin();
@@ -160,6 +173,21 @@ public final class RaftScheduler {
     public void runForOneGroup(Runnable task) {
         driverTasks.add(task);
         driverSignal.wake();
+    }
+
+    /// Runs a task on the driver once the condition holds. The journal is synced promptly
+    /// meanwhile. Driver thread only.
+    void runWhen(BooleanSupplier condition, Runnable task) {
+        conditionalTasks.add(new ConditionalTask(condition, task));
+    }
+
+    private void runConditionalTasks() {
+        for (ConditionalTask each : List.copyOf(conditionalTasks)) {
+            if (each.condition.getAsBoolean()) {
+                conditionalTasks.remove(each);
+                each.task.run();
+            }
+        }
     }
 
     public void start() {
@@ -302,6 +330,10 @@ public final class RaftScheduler {
             task.run();
         }
         long wait = IDLE_NANOS;
+        if (!conditionalTasks.isEmpty()) {
+            runConditionalTasks();
+            wait = CONDITION_POLL_NANOS;
+        }
         long now = platform.clock().nanoTime();
         ticked.clear();
         for (GroupRunner runner : hosted) {
@@ -323,7 +355,9 @@ public final class RaftScheduler {
             activateAll();
         }
         groupsWaitForSync =
-                relocator.isWaitingForSync() || anyTicked(GroupEngine::isWaitingForSync);
+                relocator.isWaitingForSync()
+                        || !conditionalTasks.isEmpty()
+                        || anyTicked(GroupEngine::isWaitingForSync);
         driverWaitsForSync = groupsWaitForSync || outbox.hasHeldFrames();
         long untilSync =
                 syncPolicy.nanosUntilSync(driverWaitsForSync || anyTicked(GroupEngine::needsSync));

@@ -319,6 +319,11 @@ public final class StateMachineSet {
                 });
     }
 
+    /// Resets every state machine to its initial state, which frees its memory and its files.
+    public void clear() {
+        restore(ByteBuffer.allocate(0));
+    }
+
     /// Checks a section's version. Each state machine has its own versions, which only increase.
     private static void requireSupported(int machine, int version, int supported) {
         if (version > supported) {

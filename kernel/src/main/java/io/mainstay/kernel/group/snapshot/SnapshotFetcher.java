@@ -204,7 +204,7 @@ public final class SnapshotFetcher {
     }
 
     /// Ends the transfer, because the snapshot is installed or no longer needed.
-    private void reset() {
+    public void reset() {
         enterStage(Stage.IDLE, 0);
         snapshot = null;
         missing.clear();

@@ -87,8 +87,13 @@ public final class SnapshotStore implements SnapshotManifests {
 
     /// Deletes all snapshot files of a group that has no replica on this node.
     public static void deleteAll(Disk disk, int group) throws IOException {
-        for (String name : disk.list(directory(group))) {
+        List<String> names = disk.list(directory(group));
+        for (String name : names) {
             disk.delete(directory(group) + "/" + name);
+        }
+        // A snapshot that reappeared after a power cut would be loaded by a later replica.
+        if (!names.isEmpty() || disk.exists(directory(group))) {
+            disk.syncDirectory(directory(group));
         }
     }
 

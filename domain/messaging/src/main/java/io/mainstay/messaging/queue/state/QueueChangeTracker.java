@@ -20,7 +20,7 @@ final class QueueChangeTracker {
     private boolean restored;
     private @Nullable QueueStateListener listener;
 
-    void setListener(QueueStateListener target) {
+    void setListener(@Nullable QueueStateListener target) {
         listener = target;
     }
 

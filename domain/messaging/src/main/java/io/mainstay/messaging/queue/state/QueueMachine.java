@@ -92,7 +92,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     }
 
     /// Call on the apply thread, or before the group starts.
-    public void setListener(QueueStateListener target) {
+    public void setListener(@Nullable QueueStateListener target) {
         changes.setListener(target);
     }
 

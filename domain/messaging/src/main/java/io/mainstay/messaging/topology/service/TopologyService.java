@@ -1,10 +1,10 @@
 package io.mainstay.messaging.topology.service;
 
-import io.mainstay.kernel.group.CommandBatcher;
-import io.mainstay.kernel.group.CommandBatcher.FailureReplyFactory;
 import io.mainstay.kernel.group.MachineId;
-import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.runtime.CommandWriter;
+import io.mainstay.kernel.runtime.EncodedCommand;
+import io.mainstay.kernel.runtime.Result;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyChange;
@@ -47,7 +47,7 @@ public final class TopologyService implements Topology {
 
     private final TopologyMachine machine;
     private final RaftGroup meta;
-    private final CommandBatcher<TopologyOutcome> commands;
+    private final CommandWriter<TopologyOutcome> commands;
     private final int node;
     private volatile SingleReplicaPlacement placement;
 
@@ -61,9 +61,7 @@ public final class TopologyService implements Topology {
     /// @param node this node's raft id
     public TopologyService(RaftGroup meta, int node, TopologyMachine machine) {
         this.meta = meta;
-        this.commands =
-                new CommandBatcher<>(
-                        meta, MachineId.TOPOLOGY, MAX_PENDING_BYTES, new FailureMapper());
+        this.commands = new CommandWriter<>(meta, MachineId.TOPOLOGY, MAX_PENDING_BYTES);
         this.node = node;
         this.placement = new SingleReplicaPlacement(node, Set::of);
         this.machine = machine;
@@ -195,25 +193,21 @@ public final class TopologyService implements Topology {
 
     private CompletableFuture<TopologyOutcome> propose(TopologyCommand command, boolean freeing) {
         CompletableFuture<TopologyOutcome> result = new CompletableFuture<>();
-        commands.submit(
-                TopologyCommandCodec.levelOf(command),
-                TopologyCommandCodec.encode(command),
-                freeing,
-                result::complete);
+        commands.write(
+                new EncodedCommand(
+                        TopologyCommandCodec.levelOf(command),
+                        TopologyCommandCodec.encode(command),
+                        freeing),
+                reply -> result.complete(outcomeOf(reply)));
         return result;
     }
 
-    private static final class FailureMapper implements FailureReplyFactory<TopologyOutcome> {
-
-        @Override
-        public TopologyOutcome rejected(ProposalOutcome.Rejected rejection) {
-            return new Rejected(
-                    Reason.UNAVAILABLE, rejection.reason() + ": " + rejection.message());
-        }
-
-        @Override
-        public TopologyOutcome unknown(String message) {
-            return new Unknown(message);
-        }
+    private static TopologyOutcome outcomeOf(Result<TopologyOutcome> result) {
+        return switch (result) {
+            case Result.Applied<TopologyOutcome>(var outcome) -> outcome;
+            case Result.Rejected<TopologyOutcome>(var reason, String message) ->
+                    new Rejected(Reason.UNAVAILABLE, reason + ": " + message);
+            case Result.Unknown<TopologyOutcome>(String message) -> new Unknown(message);
+        };
     }
 }

@@ -3,8 +3,8 @@ package io.mainstay.transactions.finding.state;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.runtime.TableMachine;
 import io.mainstay.transactions.finding.command.DiscrepancyCommand;
-import io.mainstay.transactions.state.TableMachine;
 
 import java.nio.ByteBuffer;
 
@@ -48,12 +48,12 @@ public final class DiscrepancyMachine
     }
 
     @Override
-    protected void write(FieldWriter out, DiscrepancyCommand report) {
+    protected void writeValue(FieldWriter out, DiscrepancyCommand report) {
         report.write(out);
     }
 
     @Override
-    protected DiscrepancyCommand read(FieldReader in) {
+    protected DiscrepancyCommand readValue(FieldReader in) {
         return DiscrepancyCommand.read(in);
     }
 }

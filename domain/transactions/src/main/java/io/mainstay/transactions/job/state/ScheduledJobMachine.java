@@ -3,6 +3,7 @@ package io.mainstay.transactions.job.state;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.runtime.TableMachine;
 import io.mainstay.transactions.api.JobOutcome;
 import io.mainstay.transactions.api.JobScheduler;
 import io.mainstay.transactions.api.ScheduledJob;
@@ -10,7 +11,6 @@ import io.mainstay.transactions.job.command.ScheduledJobCommand;
 import io.mainstay.transactions.job.command.ScheduledJobCommand.Fired;
 import io.mainstay.transactions.job.command.ScheduledJobCommand.Put;
 import io.mainstay.transactions.job.command.ScheduledJobCommand.Remove;
-import io.mainstay.transactions.state.TableMachine;
 
 import java.nio.ByteBuffer;
 
@@ -65,12 +65,12 @@ public final class ScheduledJobMachine
     }
 
     @Override
-    protected void write(FieldWriter out, ScheduledJob job) {
+    protected void writeValue(FieldWriter out, ScheduledJob job) {
         ScheduledJobCommand.write(out, job);
     }
 
     @Override
-    protected ScheduledJob read(FieldReader in) {
+    protected ScheduledJob readValue(FieldReader in) {
         return ScheduledJobCommand.read(in);
     }
 }

@@ -3,6 +3,7 @@ package io.mainstay.transactions.topic.state;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.runtime.TableMachine;
 import io.mainstay.transactions.api.MessageTopic;
 import io.mainstay.transactions.api.MessageTopic.Subscriber;
 import io.mainstay.transactions.api.MessageTopicOutcome;
@@ -10,7 +11,6 @@ import io.mainstay.transactions.api.MessageTopicOutcome.Done;
 import io.mainstay.transactions.api.MessageTopicOutcome.NotFound;
 import io.mainstay.transactions.api.MessageTopicOutcome.Rejected;
 import io.mainstay.transactions.api.MessageTopics;
-import io.mainstay.transactions.state.TableMachine;
 import io.mainstay.transactions.topic.command.MessageTopicCommand;
 import io.mainstay.transactions.topic.command.MessageTopicCommand.Delete;
 import io.mainstay.transactions.topic.command.MessageTopicCommand.Subscribe;
@@ -96,13 +96,13 @@ public final class MessageTopicMachine
     }
 
     @Override
-    protected void write(FieldWriter out, MessageTopic topic) {
+    protected void writeValue(FieldWriter out, MessageTopic topic) {
         out.text(topic.name()).number(topic.version()).number(topic.subscribers().size());
         topic.subscribers().forEach(each -> out.text(each.address()).text(each.remark()));
     }
 
     @Override
-    protected MessageTopic read(FieldReader in) {
+    protected MessageTopic readValue(FieldReader in) {
         String name = in.text();
         long version = in.number();
         List<Subscriber> subscribers = new ArrayList<>();

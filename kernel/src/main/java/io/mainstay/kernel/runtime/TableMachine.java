@@ -1,16 +1,12 @@
-package io.mainstay.transactions.state;
+package io.mainstay.kernel.runtime;
 
-import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.kernel.group.StateMachine;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
 
 /// Base class for a state machine that holds a small table of named values. Readers get a new list
 /// after each change, and a snapshot contains all values.
@@ -18,10 +14,7 @@ import java.util.zip.CRC32C;
 /// @param <V> the immutable value type
 /// @param <C> the command type
 /// @param <R> the outcome of a command
-public abstract class TableMachine<V, C, R> implements StateMachine<C, R> {
-
-    private static final int SNAPSHOT_VERSION = 1;
-    private static final int CHUNK_BYTES = 64 << 10;
+public abstract class TableMachine<V, C, R> extends SmallMachine<C, R> {
 
     private final TreeMap<String, V> values = new TreeMap<>();
     private boolean changed;
@@ -34,9 +27,9 @@ public abstract class TableMachine<V, C, R> implements StateMachine<C, R> {
 
     protected abstract String nameOf(V value);
 
-    protected abstract void write(FieldWriter out, V value);
+    protected abstract void writeValue(FieldWriter out, V value);
 
-    protected abstract V read(FieldReader in);
+    protected abstract V readValue(FieldReader in);
 
     protected final @Nullable V find(String name) {
         return values.get(name);
@@ -67,42 +60,20 @@ public abstract class TableMachine<V, C, R> implements StateMachine<C, R> {
     }
 
     @Override
-    public void snapshot(SnapshotSink sink) {
-        FieldWriter out = new FieldWriter(CHUNK_BYTES);
+    protected final void write(FieldWriter out, Runnable endOfItem) {
         for (V value : values.values()) {
-            write(out, value);
-            if (out.bytesWritten() >= CHUNK_BYTES) {
-                sink.write(out.take());
-            }
+            writeValue(out, value);
+            endOfItem.run();
         }
-        sink.write(out.take());
     }
 
     @Override
-    public void restore(int version, ByteBuffer section) {
-        Check.that(
-                version == SNAPSHOT_VERSION,
-                "%s snapshot has unsupported version %d",
-                id(),
-                version);
+    protected final void read(FieldReader in) {
         values.clear();
-        FieldReader in = new FieldReader(section);
         while (in.hasMore()) {
-            V value = read(in);
+            V value = readValue(in);
             values.put(nameOf(value), value);
         }
         changed = true;
-    }
-
-    @Override
-    public int snapshotVersion() {
-        return SNAPSHOT_VERSION;
-    }
-
-    @Override
-    public long digest() {
-        CRC32C crc = new CRC32C();
-        snapshot(crc::update);
-        return crc.getValue();
     }
 }

@@ -1,0 +1,55 @@
+package io.mainstay.topics.service;
+
+import io.mainstay.kernel.blocks.BlockStore;
+import io.mainstay.kernel.group.GroupInfo;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.rpc.RpcMethod;
+import io.mainstay.kernel.runtime.ReplicatedService;
+import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.ProducerTransactions.Outcome;
+import io.mainstay.topics.state.ConsumerGroupsMachine;
+import io.mainstay.topics.state.PartitionsMachine;
+import io.mainstay.topics.state.ProducerTransactionsMachine;
+import io.mainstay.topics.state.SharesMachine;
+
+import java.util.List;
+import java.util.function.Function;
+
+/// The replicated services of this domain in the data raft groups.
+record TopicServices(
+        ReplicatedService<PartitionsMachine, AppendOutcome> partitions,
+        ReplicatedService<ConsumerGroupsMachine, Boolean> consumerGroups,
+        ReplicatedService<ProducerTransactionsMachine, Outcome> producers,
+        ReplicatedService<SharesMachine, Boolean> shares) {
+
+    private static final long MAX_PENDING_TRANSACTION_BYTES = 8L << 20;
+
+    /// @param indexFiles creates the store for the partition indexes of a group
+    static TopicServices create(Function<GroupInfo, BlockStore> indexFiles) {
+        return new TopicServices(
+                ReplicatedService.builder(
+                                MachineId.LOGS,
+                                GroupInfo::isData,
+                                group -> new PartitionsMachine(indexFiles.apply(group)))
+                        .build(),
+                ReplicatedService.builder(
+                                MachineId.CONSUMERS,
+                                GroupInfo::isData,
+                                _ -> new ConsumerGroupsMachine())
+                        .build(),
+                ReplicatedService.builder(
+                                MachineId.PRODUCERS,
+                                GroupInfo::isData,
+                                _ -> new ProducerTransactionsMachine())
+                        .maxPendingBytes(MAX_PENDING_TRANSACTION_BYTES)
+                        .build(),
+                ReplicatedService.builder(
+                                MachineId.SHARES, GroupInfo::isData, _ -> new SharesMachine())
+                        .replies(RpcMethod.Codec.FLAG)
+                        .build());
+    }
+
+    List<ReplicatedService<?, ?>> all() {
+        return List.of(partitions, consumerGroups, producers, shares);
+    }
+}

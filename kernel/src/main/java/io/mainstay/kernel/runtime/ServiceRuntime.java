@@ -1,0 +1,155 @@
+package io.mainstay.kernel.runtime;
+
+import io.mainstay.common.Check;
+import io.mainstay.kernel.group.GroupInfo;
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.ProposalOutcome;
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.group.ReplicaListener;
+import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.rpc.RpcTransport;
+import io.mainstay.platform.Clock;
+import io.mainstay.platform.Threads;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+
+/// What the [replicated services][ReplicatedService] of one node share: its replicas, one timer
+/// thread, and the calls to and from other nodes. Thread-safe.
+public final class ServiceRuntime implements AutoCloseable {
+
+    /// The resolution of timers.
+    public static final Duration TICK = Duration.ofMillis(100);
+
+    private final Consumer<ReplicaListener> replicaSource;
+    private final IntSupplier dataGroups;
+    private final ServiceTimers timers;
+    private final RemoteReplicas remote;
+    private final Scope scope = new Scope();
+
+    /// By state machine number.
+    private final Map<Integer, ReplicatedService<?, ?>> services = new ConcurrentHashMap<>();
+
+    private final Map<Integer, RaftGroup> hosted = new ConcurrentHashMap<>();
+
+    /// Creates the runtime and serves the requests of other nodes. Starts no thread.
+    ///
+    /// @param replicaSource registers a listener, as [RaftGroups#addReplicaListener] does
+    /// @param dataGroups the cluster's number of data groups
+    public ServiceRuntime(
+            Consumer<ReplicaListener> replicaSource,
+            IntSupplier dataGroups,
+            PeerRpc rpc,
+            Clock clock) {
+        this.replicaSource = replicaSource;
+        this.dataGroups = dataGroups;
+        this.timers = new ServiceTimers(clock, TICK);
+        this.remote = new RemoteReplicas(rpc, clock);
+        replicaSource.accept(
+                new ReplicaListener() {
+                    @Override
+                    public void onAdded(RaftGroup replica) {
+                        hosted.put(replica.id(), replica);
+                    }
+
+                    @Override
+                    public void onRemoved(RaftGroup replica) {
+                        hosted.remove(replica.id());
+                    }
+                });
+        rpc.serve(
+                ReplicaLocator.LOCATE,
+                (_, group, done) -> done.accept(ReplicaLocator.presenceOf(hosted.get(group))));
+        rpc.serve(RemoteReplicas.CALL, (_, request, done) -> serve(request, done));
+    }
+
+    /// Creates the runtime of a node that hosts all data groups and calls no other node.
+    public static ServiceRuntime standalone(RaftGroups groups, Clock clock) {
+        int count = groups.hosted(GroupKind.DATA).size();
+        return new ServiceRuntime(
+                groups::addReplicaListener,
+                () -> count,
+                new PeerRpc(RpcTransport.STANDALONE),
+                clock);
+    }
+
+    /// Starts the timer thread, which calls [#tick].
+    public void start(Threads threads) {
+        scope.add(threads.every("mainstay-timers", TICK, this::tick));
+    }
+
+    /// Runs the periodic tasks that are due. One thread at a time.
+    public void tick() {
+        timers.tick();
+    }
+
+    /// Runs a task periodically until the runtime is closed. All tasks of the node
+    /// share a thread, so none may block or take long. An exception is logged.
+    public void every(Duration period, Runnable task) {
+        scope.add(timers.every(period, task));
+    }
+
+    private void serve(ServiceRequest request, Consumer<ServiceResponse> done) {
+        ReplicatedService<?, ?> service = services.get(request.machine());
+        if (service == null
+                || !service.serve(request, result -> done.accept(responseTo(request, result)))) {
+            done.accept(new ServiceResponse.NotServed());
+        }
+    }
+
+    private static ServiceResponse responseTo(ServiceRequest request, Result<ByteBuffer> result) {
+        return switch (result) {
+            case Result.Applied<ByteBuffer>(ByteBuffer reply) ->
+                    reply.remaining() > RemoteReplicas.MAX_PAYLOAD_BYTES
+                            ? tooLarge(request, reply.remaining())
+                            : new ServiceResponse.Applied(RemoteReplicas.toArray(reply));
+            case Result.Rejected<ByteBuffer>(var reason, String message) ->
+                    new ServiceResponse.Rejected(reason, message);
+            case Result.Unknown<ByteBuffer>(String message) -> new ServiceResponse.Unknown(message);
+        };
+    }
+
+    private static ServiceResponse tooLarge(ServiceRequest request, int bytes) {
+        String message =
+                "The response of %d bytes exceeds the limit of %d between nodes; connect to a node with a replica of raft group %s"
+                        .formatted(
+                                bytes,
+                                RemoteReplicas.MAX_PAYLOAD_BYTES,
+                                GroupInfo.of(request.group()).name());
+        return request instanceof ServiceRequest.Write
+                ? new ServiceResponse.Unknown(message)
+                : new ServiceResponse.Rejected(ProposalOutcome.Reason.UNAVAILABLE, message);
+    }
+
+    void register(ReplicatedService<?, ?> service, ReplicaListener listener) {
+        Check.that(
+                services.putIfAbsent(service.id().number(), service) == null,
+                "state machine %s has two services",
+                service.id());
+        replicaSource.accept(listener);
+    }
+
+    ServiceTimers timers() {
+        return timers;
+    }
+
+    RemoteReplicas remote() {
+        return remote;
+    }
+
+    List<Integer> dataGroups() {
+        return GroupKind.DATA.ids(dataGroups.getAsInt());
+    }
+
+    /// Stops the timer thread. Each domain closes its own services.
+    @Override
+    public void close() {
+        scope.close();
+    }
+}

@@ -1,0 +1,66 @@
+package io.mainstay.kernel.runtime;
+
+import io.mainstay.common.Check;
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.kernel.group.StateMachine;
+
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+
+/// Base class for a state machine whose whole state is written as a sequence of fields, in one
+/// snapshot version. It derives the snapshot and the digest from [#write].
+///
+/// @param <C> the command type
+/// @param <R> the reply type
+public abstract class SmallMachine<C, R> implements StateMachine<C, R> {
+
+    private static final int SNAPSHOT_VERSION = 1;
+    private static final int INITIAL_BUFFER_BYTES = 256;
+
+    /// A snapshot is passed on in parts of about this size.
+    private static final int PART_BYTES = 64 << 10;
+
+    /// Writes the whole state, in a deterministic order.
+    ///
+    /// @param endOfItem may be called between items, so that a large state needs no large buffer
+    protected abstract void write(FieldWriter out, Runnable endOfItem);
+
+    /// Replaces the state with one that [#write] wrote.
+    protected abstract void read(FieldReader in);
+
+    @Override
+    public final void snapshot(SnapshotSink sink) {
+        FieldWriter out = new FieldWriter(INITIAL_BUFFER_BYTES);
+        write(
+                out,
+                () -> {
+                    if (out.bytesWritten() >= PART_BYTES) {
+                        sink.write(out.take());
+                    }
+                });
+        sink.write(out.take());
+    }
+
+    @Override
+    public final void restore(int version, ByteBuffer section) {
+        Check.that(
+                version == SNAPSHOT_VERSION,
+                "%s snapshot has unsupported version %d",
+                id(),
+                version);
+        read(new FieldReader(section));
+    }
+
+    @Override
+    public final int snapshotVersion() {
+        return SNAPSHOT_VERSION;
+    }
+
+    @Override
+    public final long digest() {
+        CRC32C crc = new CRC32C();
+        snapshot(crc::update);
+        return crc.getValue();
+    }
+}

@@ -1,0 +1,65 @@
+package io.mainstay.kernel.runtime;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.group.SimHost;
+import io.mainstay.kernel.rpc.RpcMethod;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Gives each ticket the next position, starting at 1. A ticket that is applied twice fails the
+/// simulation.
+final class TicketMachine extends SmallMachine<Long, Long> {
+
+    static final RpcMethod.Codec<Long> NUMBER =
+            RpcMethod.Codec.ofFields(FieldWriter::number, FieldReader::number);
+
+    /// Returns the last position.
+    static final Query<TicketMachine, Boolean, Long> LAST =
+            new Query<>(MachineId.PROBE, 1, RpcMethod.ACK, NUMBER, (machine, _) -> machine.last);
+
+    private final List<Long> tickets = new ArrayList<>();
+    private volatile long last;
+
+    List<Long> tickets() {
+        return tickets;
+    }
+
+    @Override
+    public MachineId id() {
+        return MachineId.PROBE;
+    }
+
+    @Override
+    public Long decode(int version, ByteBuffer command) {
+        return NUMBER.read(command);
+    }
+
+    @Override
+    public Applied<Long> apply(long offset, long timeMs, Long ticket) {
+        SimHost.require(!tickets.contains(ticket), "ticket %d is applied twice", ticket);
+        tickets.add(ticket);
+        return Applied.of((long) tickets.size());
+    }
+
+    @Override
+    public void publish(long appliedOffset) {
+        last = tickets.size();
+    }
+
+    @Override
+    protected void write(FieldWriter out, Runnable endOfItem) {
+        tickets.forEach(out::number);
+    }
+
+    @Override
+    protected void read(FieldReader in) {
+        tickets.clear();
+        while (in.hasMore()) {
+            tickets.add(in.number());
+        }
+    }
+}
