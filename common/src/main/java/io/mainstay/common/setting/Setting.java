@@ -1,5 +1,7 @@
 package io.mainstay.common.setting;
 
+import java.util.stream.Collectors;
+import java.util.regex.Pattern;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -15,6 +17,7 @@ import java.util.Optional;
 /// @param allowed the allowed values of a [Type#CHOICE]
 /// @param description one line for the reference page
 /// @param reloadable whether a running node applies a new value without a restart
+/// @param secret whether the value must never be printed; see [#display]
 public record Setting(
         String key,
         Type type,
@@ -24,7 +27,15 @@ public record Setting(
         long max,
         List<String> allowed,
         String description,
-        boolean reloadable) {
+        boolean reloadable,
+        boolean secret) {
+
+    private static final String MASK = "***";
+
+    /// The user info of a URL, up to its last `@`, since a password may contain any character.
+    private static final Pattern URL_CREDENTIALS = Pattern.compile("://.*@", Pattern.DOTALL);
+
+    private static final Pattern BEFORE_NEXT_URL = Pattern.compile("(?=,\\s*[A-Za-z]+://)");
 
     /// The syntax of a value.
     public enum Type {
@@ -51,22 +62,40 @@ public record Setting(
     public static Setting number(
             String key, String defaultValue, String unit, long min, long max, String description) {
         return new Setting(
-                key, Type.NUMBER, defaultValue, unit, min, max, List.of(), description, false);
+                key, Type.NUMBER, defaultValue, unit, min, max, List.of(), description, false, false);
     }
 
     public static Setting of(Type type, String key, String defaultValue, String description) {
-        return new Setting(key, type, defaultValue, "", 0, 0, List.of(), description, false);
+        return new Setting(key, type, defaultValue, "", 0, 0, List.of(), description, false, false);
     }
 
     public static Setting choice(
             String key, String defaultValue, List<String> allowed, String description) {
-        return new Setting(key, Type.CHOICE, defaultValue, "", 0, 0, allowed, description, false);
+        return new Setting(key, Type.CHOICE, defaultValue, "", 0, 0, allowed, description, false, false);
     }
 
     /// Returns a copy with another description.
     public Setting withDescription(String newDescription) {
         return new Setting(
-                key, type, defaultValue, unit, min, max, allowed, newDescription, reloadable);
+                key, type, defaultValue, unit, min, max, allowed, newDescription, reloadable, secret);
+    }
+
+    /// Returns a copy whose value is never printed.
+    public Setting asSecret() {
+        return new Setting(
+                key, type, defaultValue, unit, min, max, allowed, description, reloadable, true);
+    }
+
+    /// Returns a value as it may appear in output, logs and error messages: a secret is masked, and
+    /// so are the credentials in URLs.
+    public String display(String text) {
+        if (secret) {
+            return text.isEmpty() ? "" : MASK;
+        }
+        return BEFORE_NEXT_URL
+                .splitAsStream(text)
+                .map(url -> URL_CREDENTIALS.matcher(url).replaceFirst("://" + MASK + "@"))
+                .collect(Collectors.joining());
     }
 
     /// Returns the environment variable: `http.body-max-bytes` becomes

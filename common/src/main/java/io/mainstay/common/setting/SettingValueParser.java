@@ -40,7 +40,7 @@ final class SettingValueParser {
         if (path && text.startsWith("~")) {
             return Optional.of(
                     "%s is \"%s\", but only a shell expands ~: use the full path, or ./~ for a directory of that name"
-                            .formatted(setting.key(), abbreviate(text)));
+                            .formatted(setting.key(), abbreviate(setting.display(text))));
         }
         boolean valid =
                 switch (setting.type()) {
@@ -58,7 +58,7 @@ final class SettingValueParser {
                 ? Optional.empty()
                 : Optional.of(
                         "%s is \"%s\", allowed: %s"
-                                .formatted(setting.key(), abbreviate(text), setting.allowedText()));
+                                .formatted(setting.key(), abbreviate(setting.display(text)), setting.allowedText()));
     }
 
     /// @throws NumberFormatException if `text` is not a number

@@ -89,17 +89,12 @@ public final class ConfigCommand {
                 }
                 String key = value.setting().key();
                 if (origin) {
-                    table.row(key, redacted(value), value.origin());
+                    table.row(key, value.display(), value.origin());
                 } else {
-                    table.row(key, redacted(value));
+                    table.row(key, value.display());
                 }
             }
             table.print(out());
-        }
-
-        /// Masks the credentials in URLs.
-        private static String redacted(Value value) {
-            return value.text().replaceAll("://[^/@,]*@", "://***@");
         }
     }
 

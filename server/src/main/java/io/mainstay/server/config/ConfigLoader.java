@@ -212,7 +212,7 @@ public final class ConfigLoader {
                             endpoint.setting().key(),
                             endpoint.origin(),
                             "traces.otlp-endpoint is \""
-                                    + endpoint.text()
+                                    + endpoint.display()
                                     + "\", allowed: an http:// or https:// URL with a host, and without user, query or fragment"));
         }
     }

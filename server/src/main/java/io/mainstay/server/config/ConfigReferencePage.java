@@ -19,7 +19,7 @@ public final class ConfigReferencePage {
                                             : "`" + setting.defaultValue() + "`",
                                     setting.allowedText(),
                                     setting.environmentName(),
-                                    setting.description()));
+                                    setting.description() + (setting.secret() ? " Secret: shown as `***`." : "")));
         }
         return page.toString();
     }

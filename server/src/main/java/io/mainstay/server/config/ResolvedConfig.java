@@ -19,7 +19,18 @@ public final class ResolvedConfig implements SettingValues {
     }
 
     /// @param text the value as written, already validated against `setting`
-    public record Value(Setting setting, String text, ConfigOrigin origin) {}
+    public record Value(Setting setting, String text, ConfigOrigin origin) {
+
+        /// Returns the value with its secrets masked.
+        public String display() {
+            return setting.display(text);
+        }
+
+        @Override
+        public String toString() {
+            return setting.key() + "=" + display();
+        }
+    }
 
     public SettingsCatalog settings() {
         return settings;

@@ -102,7 +102,7 @@ public final class SettingsCatalog {
                         Type.TEXT,
                         "cluster.token",
                         "",
-                        "Join token printed by mainstay cluster invite; the same as --token."));
+                        "Join token printed by mainstay cluster invite; the same as --token.").asSecret());
         to.add(
                 Setting.of(
                         Type.LIST,
@@ -114,7 +114,7 @@ public final class SettingsCatalog {
                         Type.TEXT,
                         "cluster.secret",
                         "",
-                        "Shared secret with which the nodes of cluster.nodes authenticate each other until they have certificates: at least 20 unguessable characters."));
+                        "Shared secret with which the nodes of cluster.nodes authenticate each other until they have certificates: at least 20 unguessable characters.").asSecret());
         to.add(
                 Setting.of(
                         Type.TEXT,

@@ -114,7 +114,7 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
                         Type.TEXT,
                         SUPER_DIGEST,
                         "",
-                        "`user:hash` of the super user, who bypasses all ACLs, like ZooKeeper's DigestAuthenticationProvider.superDigest; empty for none."));
+                        "`user:hash` of the super user, who bypasses all ACLs, like ZooKeeper's DigestAuthenticationProvider.superDigest; empty for none.").asSecret());
     }
 
     @Override
