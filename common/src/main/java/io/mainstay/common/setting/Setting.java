@@ -1,10 +1,10 @@
 package io.mainstay.common.setting;
 
-import java.util.stream.Collectors;
-import java.util.regex.Pattern;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// The definition of one configuration key.
 ///
@@ -62,7 +62,16 @@ public record Setting(
     public static Setting number(
             String key, String defaultValue, String unit, long min, long max, String description) {
         return new Setting(
-                key, Type.NUMBER, defaultValue, unit, min, max, List.of(), description, false, false);
+                key,
+                Type.NUMBER,
+                defaultValue,
+                unit,
+                min,
+                max,
+                List.of(),
+                description,
+                false,
+                false);
     }
 
     public static Setting of(Type type, String key, String defaultValue, String description) {
@@ -71,13 +80,23 @@ public record Setting(
 
     public static Setting choice(
             String key, String defaultValue, List<String> allowed, String description) {
-        return new Setting(key, Type.CHOICE, defaultValue, "", 0, 0, allowed, description, false, false);
+        return new Setting(
+                key, Type.CHOICE, defaultValue, "", 0, 0, allowed, description, false, false);
     }
 
     /// Returns a copy with another description.
     public Setting withDescription(String newDescription) {
         return new Setting(
-                key, type, defaultValue, unit, min, max, allowed, newDescription, reloadable, secret);
+                key,
+                type,
+                defaultValue,
+                unit,
+                min,
+                max,
+                allowed,
+                newDescription,
+                reloadable,
+                secret);
     }
 
     /// Returns a copy whose value is never printed.

@@ -58,7 +58,10 @@ final class SettingValueParser {
                 ? Optional.empty()
                 : Optional.of(
                         "%s is \"%s\", allowed: %s"
-                                .formatted(setting.key(), abbreviate(setting.display(text)), setting.allowedText()));
+                                .formatted(
+                                        setting.key(),
+                                        abbreviate(setting.display(text)),
+                                        setting.allowedText()));
     }
 
     /// @throws NumberFormatException if `text` is not a number

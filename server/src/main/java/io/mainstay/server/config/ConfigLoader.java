@@ -1,5 +1,6 @@
 package io.mainstay.server.config;
 
+import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.head.base.HeadFactory;
@@ -190,6 +191,7 @@ public final class ConfigLoader {
             }
         }
         validateCollector(all.value("traces.otlp-endpoint"));
+        validateAllowList(all);
         validateUniquePorts(all);
         validateBackups(all);
         for (DomainFactory domain : settings.modules().domains()) {
@@ -203,6 +205,12 @@ public final class ConfigLoader {
     private void report(ResolvedConfig all, SettingViolation problem) {
         Value value = all.value(problem.key());
         problems.add(new ConfigProblem(problem.key(), value.origin(), problem.message()));
+    }
+
+    private void validateAllowList(ResolvedConfig all) {
+        String key = OutboundPolicy.ALLOW_LIST.key();
+        OutboundPolicy.validate(all.list(key))
+                .ifPresent(reason -> report(all, new SettingViolation(key, key + ": " + reason)));
     }
 
     private void validateCollector(Value endpoint) {

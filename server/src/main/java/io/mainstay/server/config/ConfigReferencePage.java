@@ -19,7 +19,10 @@ public final class ConfigReferencePage {
                                             : "`" + setting.defaultValue() + "`",
                                     setting.allowedText(),
                                     setting.environmentName(),
-                                    setting.description() + (setting.secret() ? " Secret: shown as `***`." : "")));
+                                    setting.description()
+                                            + (setting.secret()
+                                                    ? " Secret: shown as `***`."
+                                                    : "")));
         }
         return page.toString();
     }

@@ -1,6 +1,7 @@
 package io.mainstay.server.config;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.head.base.HeadFactory;
@@ -45,6 +46,7 @@ public final class SettingsCatalog {
     public static SettingsCatalog of(ServerModules modules) {
         List<Setting> settings = new ArrayList<>();
         addNodeSettings(settings);
+        settings.add(OutboundPolicy.ALLOW_LIST);
         addHeadSettings(modules, settings);
         addClusterSettings(settings);
         addMemorySettings(settings);
@@ -99,10 +101,11 @@ public final class SettingsCatalog {
                         "Any node of the cluster to join with an empty data directory, as HOST:PORT; the same as --join."));
         to.add(
                 Setting.of(
-                        Type.TEXT,
-                        "cluster.token",
-                        "",
-                        "Join token printed by mainstay cluster invite; the same as --token.").asSecret());
+                                Type.TEXT,
+                                "cluster.token",
+                                "",
+                                "Join token printed by mainstay cluster invite; the same as --token.")
+                        .asSecret());
         to.add(
                 Setting.of(
                         Type.LIST,
@@ -111,10 +114,11 @@ public final class SettingsCatalog {
                         "Seed nodes that start together and form one cluster, each as HOST or HOST:PORT; use the same list on all of them."));
         to.add(
                 Setting.of(
-                        Type.TEXT,
-                        "cluster.secret",
-                        "",
-                        "Shared secret with which the nodes of cluster.nodes authenticate each other until they have certificates: at least 20 unguessable characters.").asSecret());
+                                Type.TEXT,
+                                "cluster.secret",
+                                "",
+                                "Shared secret with which the nodes of cluster.nodes authenticate each other until they have certificates: at least 20 unguessable characters.")
+                        .asSecret());
         to.add(
                 Setting.of(
                         Type.TEXT,

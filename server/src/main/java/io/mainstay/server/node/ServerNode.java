@@ -4,6 +4,7 @@ import io.mainstay.access.api.AccessControl;
 import io.mainstay.cli.BuildInfo;
 import io.mainstay.cli.VersionCommand;
 import io.mainstay.common.NodeServices;
+import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.head.base.AccessAuthenticator;
 import io.mainstay.head.base.ClusterAdmin;
 import io.mainstay.head.base.HeadContext;
@@ -11,6 +12,8 @@ import io.mainstay.head.base.HeadContext.NodeIdentity;
 import io.mainstay.head.base.NodeBackup;
 import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.base.TlsKeyFiles;
+import io.mainstay.head.base.jwt.JwksCache;
+import io.mainstay.head.web.GuardedDownloader;
 import io.mainstay.head.web.HttpEventLoops;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.ImpairmentFailover;
@@ -227,6 +230,7 @@ public final class ServerNode implements StartedNode {
                         health.certificateExpiry()));
         services.register(NodeBackup.class, backupWriter);
         services.register(Vertx.class, vertx);
+        registerOutboundServices(config, core, vertx);
         heads.start(
                 config.modules().heads(),
                 new HeadContext(
@@ -248,6 +252,19 @@ public final class ServerNode implements StartedNode {
                 !core.groups().hosted(GroupKind.DATA).isEmpty(),
                 parts);
         vitals.onStarted();
+    }
+
+    private void registerOutboundServices(NodeConfig config, NodeCore core, Vertx vertx) {
+        OutboundPolicy policy =
+                OutboundPolicy.of(
+                        config.values().list(OutboundPolicy.ALLOW_LIST.key()),
+                        !config.isExposed(),
+                        port -> heads.endpoints().stream().anyMatch(own -> own.port() == port));
+        core.services().register(OutboundPolicy.class, policy);
+        core.services()
+                .register(
+                        JwksCache.class,
+                        JwksCache.of(new GuardedDownloader(vertx, policy), core.platform()));
     }
 
     /// Watches the resources of all nodes, and keeps leadership off those that are impaired.

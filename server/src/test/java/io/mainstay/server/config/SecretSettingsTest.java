@@ -42,8 +42,10 @@ class SecretSettingsTest {
     void rejectedValuesAreMaskedToo() {
         Map<String, String> flags =
                 Map.of(
-                        "cluster.secret", "hunter2".repeat(200),
-                        "traces.otlp-endpoint", "http://u:hunter2@collector");
+                        "cluster.secret",
+                        "hunter2".repeat(200),
+                        "traces.otlp-endpoint",
+                        "http://u:hunter2@collector");
 
         assertThatThrownBy(() -> ConfigLoader.load(null, flags, Map.of()))
                 .hasMessageContainingAll("cluster.secret", "traces.otlp-endpoint")

@@ -3,7 +3,7 @@ package io.mainstay.gateway.filter;
 import io.mainstay.gateway.clause.BadClauseException;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.match.PredicateFactory;
-import io.mainstay.gateway.token.JwtVerifier;
+import io.mainstay.gateway.token.TokenClaims;
 
 import org.jspecify.annotations.Nullable;
 
@@ -140,7 +140,7 @@ public final class KeyResolverFactory {
             case "header" -> request -> request.fields().first(name);
             case "token" ->
                     request ->
-                            JwtVerifier.unverifiedClaim(
+                            TokenClaims.unverifiedClaim(
                                     request.fields().first("authorization"), name);
             case "query" -> request -> first(request.parameters().values(name));
             case "cookie" -> request -> first(PredicateFactory.cookies(request, name));

@@ -94,7 +94,7 @@ public record TokenFilter(TokenRule rule) implements RouteFilter {
                         .check(header.substring(7).strip(), rule, context.request().nowMs());
         if (verdict instanceof TokenVerdict.UnknownKey && context.state(this) == null) {
             // The issuer may have rotated its keys: check once more when they are fetched.
-            CompletableFuture<?> fetch = context.services().tokenValidator().latestFetch(rule);
+            CompletableFuture<?> fetch = context.services().tokenValidator().refreshKeys(rule);
             if (fetch != null) {
                 context.setState(this, fetch);
                 context.await(fetch);

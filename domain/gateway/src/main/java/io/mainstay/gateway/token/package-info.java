@@ -1,5 +1,5 @@
-/// Verifies clients' signed tokens (JWT) against the issuer's public keys. Start with
-/// [JwtVerifier].
+/// The requirements for clients' signed tokens (JWT), and their claims. Start with
+/// [TokenValidator].
 @NullMarked
 package io.mainstay.gateway.token;
 

@@ -30,7 +30,7 @@ class TokenFilterTest {
                 }
 
                 @Override
-                public CompletableFuture<?> latestFetch(TokenRule rule) {
+                public CompletableFuture<?> refreshKeys(TokenRule rule) {
                     return fetch;
                 }
             };

@@ -1,9 +1,10 @@
 package io.mainstay.registry.service;
 
+import io.mainstay.common.outbound.IpNetwork;
+import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.platform.Threads;
 import io.mainstay.registry.lease.InstanceProbe;
-import io.mainstay.registry.lease.ProbeAddressPolicy;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,16 +13,16 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
 import java.net.Socket;
-import java.net.SocketException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Probes an instance by opening a TCP connection to its port, if the [ProbeAddressPolicy] allows
-/// it.
-record TcpProbe(Threads threads, ProbeAddressPolicy policy) implements InstanceProbe {
+/// Probes an instance by opening a TCP connection to its port, if the [OutboundPolicy] allows it.
+///
+/// @param networks the networks that may be probed regardless of the heartbeats' source address
+record TcpProbe(Threads threads, OutboundPolicy policy, List<IpNetwork> networks)
+        implements InstanceProbe {
 
     private static final Logger LOG = LoggerFactory.getLogger(TcpProbe.class);
     private static final int TIMEOUT_MS = 1_000;
@@ -31,33 +32,27 @@ record TcpProbe(Threads threads, ProbeAddressPolicy policy) implements InstanceP
 
     @Override
     public void probe(String address, int port, String from, Consumer<ProbeResult> done) {
-        Optional<InetAddress> target = policy.target(address, from);
+        Optional<InetAddress> target = policy.probeTarget(address, port, from, networks);
         if (target.isPresent()) {
             threads.startVirtual("probe", () -> done.accept(connect(target.get(), port)));
         } else {
-            LOG.debug("Not probing {}: its heartbeats come from {}", address, from);
+            LOG.debug(
+                    "Not probing {}, which is not an allowed target; its heartbeats come from {}",
+                    address,
+                    from);
             done.accept(ProbeResult.INCONCLUSIVE);
         }
     }
 
     static InstanceProbe of(SettingValues values, Threads threads) {
         return values.isOn("registry.probe.enabled")
-                ? new TcpProbe(
-                        threads, new ProbeAddressPolicy(networks(values), TcpProbe::isLocalAddress))
+                ? new TcpProbe(threads, OutboundPolicy.forProbes(values), networks(values))
                 : InstanceProbe.NONE;
     }
 
     /// @throws IllegalArgumentException with a user-facing message, if a network cannot be parsed
-    static List<ProbeAddressPolicy.Network> networks(SettingValues values) {
-        return values.list(NETWORKS_KEY).stream().map(ProbeAddressPolicy.Network::parse).toList();
-    }
-
-    private static boolean isLocalAddress(InetAddress address) {
-        try {
-            return NetworkInterface.getByInetAddress(address) != null;
-        } catch (SocketException unknown) {
-            return false;
-        }
+    static List<IpNetwork> networks(SettingValues values) {
+        return values.list(NETWORKS_KEY).stream().map(IpNetwork::parse).toList();
     }
 
     private static ProbeResult connect(InetAddress host, int port) {

@@ -1,5 +1,6 @@
 package io.mainstay.head.dtm;
 
+import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.head.base.Head;
@@ -7,7 +8,6 @@ import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.NodeStatus;
-import io.mainstay.head.web.OutboundConnectPolicy;
 import io.mainstay.head.web.WebServer;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.messaging.api.HalfMessageStore;
@@ -53,7 +53,8 @@ public final class DtmHeadFactory implements HeadFactory {
         HttpBranchCaller branches =
                 new HttpBranchCaller(
                         vertx,
-                        OutboundConnectPolicy.of(context, TARGETS),
+                        context.services().get(OutboundPolicy.class),
+                        context.settings().list(TARGETS),
                         new BranchLoadBalancer(context.services().get(ServiceRegistry.class)),
                         new CachingHostResolver(vertx, context.platform().clock()));
         context.resources().accept(branches);

@@ -1,6 +1,6 @@
 package io.mainstay.head.dtm;
 
-import io.mainstay.head.web.OutboundConnectPolicy;
+import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchCaller;
 import io.mainstay.transactions.api.CallResult;
@@ -21,6 +21,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -47,7 +48,11 @@ final class HttpBranchCaller implements BranchCaller, AutoCloseable {
     private static final int IDLE_SECONDS = 4;
 
     private final Vertx vertx;
-    private final OutboundConnectPolicy rule;
+    private final OutboundPolicy policy;
+
+    /// The loopback targets that the operator allows: `host` or `host:port`.
+    private final List<String> localTargets;
+
     private final BranchLoadBalancer balancer;
     private final CachingHostResolver resolver;
     private final BranchUriCache uriCache = new BranchUriCache();
@@ -58,11 +63,13 @@ final class HttpBranchCaller implements BranchCaller, AutoCloseable {
 
     HttpBranchCaller(
             Vertx vertx,
-            OutboundConnectPolicy rule,
+            OutboundPolicy policy,
+            List<String> localTargets,
             BranchLoadBalancer balancer,
             CachingHostResolver resolver) {
         this.vertx = vertx;
-        this.rule = rule;
+        this.policy = policy;
+        this.localTargets = localTargets;
         this.balancer = balancer;
         this.resolver = resolver;
         this.client =
@@ -147,6 +154,16 @@ final class HttpBranchCaller implements BranchCaller, AutoCloseable {
                 .onSuccess(address -> call(call, uri, authority, address, once));
     }
 
+    private boolean isLocalTarget(UriAuthority authority) {
+        for (String target : localTargets) {
+            if (target.equalsIgnoreCase(authority.host())
+                    || target.equalsIgnoreCase(authority.host() + ":" + authority.port())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static boolean isSecure(URI uri) {
         return uri.getScheme().equals("https");
     }
@@ -158,7 +175,8 @@ final class HttpBranchCaller implements BranchCaller, AutoCloseable {
             InetAddress address,
             Consumer<CallResult> done) {
         Optional<String> problem =
-                rule.rejectionReason(authority.host(), address, authority.port());
+                policy.rejectionReason(
+                        authority.host(), address, authority.port(), isLocalTarget(authority));
         if (problem.isPresent()) {
             done.accept(CallResult.unknown(problem.get()));
             return;

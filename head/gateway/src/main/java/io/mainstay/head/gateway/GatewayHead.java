@@ -1,5 +1,6 @@
 package io.mainstay.head.gateway;
 
+import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.gateway.api.Gateway;
@@ -13,7 +14,7 @@ import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.PortUnavailableException;
-import io.mainstay.head.gateway.upstream.UpstreamAddressGuard;
+import io.mainstay.head.base.jwt.JwksCache;
 import io.mainstay.head.gateway.upstream.UpstreamConnectionPool;
 import io.mainstay.head.gateway.upstream.UpstreamLoadBalancer;
 import io.mainstay.head.tcp.TcpLimits;
@@ -55,7 +56,7 @@ final class GatewayHead implements Head {
         this.context = context;
         this.gateway = context.services().get(Gateway.class);
         var clock = context.platform().clock();
-        this.jwks = new JwksCache(context.platform().threads(), clock);
+        this.jwks = context.services().get(JwksCache.class);
         this.upstreamTls =
                 new UpstreamTlsContextCache(
                         file(context, GatewayHeadFactory.SERVICE_CA),
@@ -70,7 +71,7 @@ final class GatewayHead implements Head {
                                         new ZnodeTokenBucketStore(
                                                 context.services().get(Coordination.class), clock),
                                         clock),
-                                jwks,
+                                new JwtTokenValidator(jwks),
                                 new ZnodeIdempotencyStore(
                                         context.services().get(Coordination.class), clock),
                                 new BulkheadRegistry()),
@@ -78,7 +79,7 @@ final class GatewayHead implements Head {
                         new ResponseCache(clock),
                         UpstreamConnectionPool.Context.of(
                                 context.platform().threads(),
-                                UpstreamAddressGuard.of(context.endpoints(), context.loopback()),
+                                context.services().get(OutboundPolicy.class),
                                 clock,
                                 upstreamTls::context),
                         new AtomicInteger(),
@@ -195,7 +196,7 @@ final class GatewayHead implements Head {
                 .filter(TokenFilter.class::isInstance)
                 .map(filter -> ((TokenFilter) filter).rule().keySource())
                 .distinct()
-                .forEach(jwks::fetch);
+                .forEach(jwks::prefetch);
     }
 
     /// Handles a route change while the node is running.
@@ -231,6 +232,5 @@ final class GatewayHead implements Head {
         }
         periodicTask.close();
         server.close();
-        jwks.close();
     }
 }

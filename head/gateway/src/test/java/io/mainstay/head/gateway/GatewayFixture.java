@@ -1,5 +1,6 @@
 package io.mainstay.head.gateway;
 
+import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.gateway.api.Gateway;
 import io.mainstay.gateway.api.GatewayOutcome;
 import io.mainstay.gateway.api.PlanVersion;
@@ -17,7 +18,7 @@ import io.mainstay.gateway.route.RouteMetrics;
 import io.mainstay.gateway.route.Router;
 import io.mainstay.gateway.route.RouterBuilder;
 import io.mainstay.head.base.Endpoint;
-import io.mainstay.head.gateway.upstream.UpstreamAddressGuard;
+import io.mainstay.head.base.jwt.JwksCache;
 import io.mainstay.head.gateway.upstream.UpstreamConnectionPool;
 import io.mainstay.head.gateway.upstream.UpstreamLoadBalancer;
 import io.mainstay.head.tcp.TcpLimits;
@@ -35,6 +36,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,7 +62,6 @@ final class GatewayFixture implements AutoCloseable {
     private volatile Router router = buildRouter();
     private final Endpoint endpoint;
     private final Supplier<Http1ClientConnection> clients;
-    private final JwksCache keys;
 
     /// An in-memory idempotency store. The znode store is tested with a real node.
     private final IdempotencyStore replies =
@@ -89,7 +90,7 @@ final class GatewayFixture implements AutoCloseable {
     GatewayFixture(Path directory) throws IOException {
         Platform platform = RealPlatform.at(directory);
         var clock = platform.clock();
-        keys = new JwksCache(platform.threads(), clock);
+        JwksCache keys = JwksCache.of((url, _) -> download(url), platform);
         GatewayResources shared =
                 new GatewayResources(
                         new Routes(),
@@ -101,14 +102,14 @@ final class GatewayFixture implements AutoCloseable {
                                                 CompletableFuture.completedFuture(
                                                         SharedTokenBuckets.UNAVAILABLE),
                                         clock),
-                                keys,
+                                new JwtTokenValidator(keys),
                                 replies,
                                 new BulkheadRegistry()),
                         new CircuitBreakerRegistry(clock),
                         new ResponseCache(clock),
                         UpstreamConnectionPool.Context.of(
                                 platform.threads(),
-                                UpstreamAddressGuard.of(this::endpoints, true),
+                                OutboundPolicy.of(List.of(), true, own -> own == port()),
                                 clock,
                                 _ -> {
                                     throw new IllegalStateException("no TLS here");
@@ -132,8 +133,10 @@ final class GatewayFixture implements AutoCloseable {
                 .port();
     }
 
-    private List<Endpoint> endpoints() {
-        return List.of(endpoint);
+    private static byte[] download(URI url) throws IOException {
+        try (InputStream body = url.toURL().openStream()) {
+            return body.readAllBytes();
+        }
     }
 
     int port() {
@@ -286,7 +289,6 @@ final class GatewayFixture implements AutoCloseable {
     @Override
     public void close() {
         server.close();
-        keys.close();
     }
 
     private final class Routes implements Gateway {

@@ -2,7 +2,6 @@ package io.mainstay.head.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -13,10 +12,10 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.Signature;
 import java.security.interfaces.RSAPublicKey;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 
 /// Tests signed tokens, with keys served by an issuer on loopback.
 class JwtAuthenticationTest {
@@ -53,15 +52,16 @@ class JwtAuthenticationTest {
         String set =
                 "{\"keys\":[{\"kty\":\"oct\",\"k\":\"AA\"},{\"kty\":\"RSA\",\"kid\":\"k1\",\"use\":\"sig\",\"n\":\"%s\",\"e\":\"%s\"}]}"
                         .formatted(encoded(key.getModulus()), encoded(key.getPublicExponent()));
+        AtomicReference<String> published = new AtomicReference<>(set);
         try (ScriptedService issuer =
                         new ScriptedService(
                                 (_, _, _, out) -> {
                                     ScriptedService.write(
                                             out,
                                             "HTTP/1.1 200 OK\r\nContent-Length: "
-                                                    + set.length()
+                                                    + published.get().length()
                                                     + "\r\n\r\n"
-                                                    + set);
+                                                    + published.get());
                                     return true;
                                 });
                 ScriptedService echo = ScriptedService.echo();
@@ -76,9 +76,7 @@ class JwtAuthenticationTest {
                             .formatted(NEVER_EXPIRES);
             String token = token(keys, head, good);
 
-            Awaitility.await()
-                    .atMost(Duration.ofSeconds(60))
-                    .until(() -> send(gateway, "Bearer " + token).startsWith("HTTP/1.1 200"));
+            assertThat(send(gateway, "Bearer " + token)).startsWith("HTTP/1.1 200");
             assertThat(send(gateway, "")).startsWith("HTTP/1.1 401").contains("token-missing");
             assertThat(send(gateway, "Basic YTpi")).contains("token-missing");
             assertThat(send(gateway, "Bearer " + token(others, head, good)))
@@ -112,13 +110,17 @@ class JwtAuthenticationTest {
             }
             assertThat(echo.heads()).hasSize(1);
 
+            published.set(set.replace("k1", "k2"));
+            String rotated = token(keys, head.replace("k1", "k2"), good);
+            assertThat(send(gateway, "Bearer " + rotated)).startsWith("HTTP/1.1 200");
+
             String jwt = "spring.security.oauth2.resourceserver.jwt.";
             gateway.setting(jwt + "jwk-set-uri", issuer.url() + "/keys")
                     .setting(jwt + "audiences", "bank, shop")
                     .routes(List.of());
-            assertThat(send(gateway, "Bearer " + token)).startsWith("HTTP/1.1 200");
+            assertThat(send(gateway, "Bearer " + rotated)).startsWith("HTTP/1.1 200");
             gateway.setting(jwt + "jws-algorithms", "RS512").routes(List.of());
-            assertThat(send(gateway, "Bearer " + token)).startsWith("HTTP/1.1 401");
+            assertThat(send(gateway, "Bearer " + rotated)).startsWith("HTTP/1.1 401");
         }
     }
 

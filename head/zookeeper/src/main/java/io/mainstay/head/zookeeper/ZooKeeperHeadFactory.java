@@ -111,10 +111,11 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
                         List.of("optional", "required"),
                         "Whether ZooKeeper clients must present a certificate; applies if zookeeper-tls.client-ca is set."),
                 Setting.of(
-                        Type.TEXT,
-                        SUPER_DIGEST,
-                        "",
-                        "`user:hash` of the super user, who bypasses all ACLs, like ZooKeeper's DigestAuthenticationProvider.superDigest; empty for none.").asSecret());
+                                Type.TEXT,
+                                SUPER_DIGEST,
+                                "",
+                                "`user:hash` of the super user, who bypasses all ACLs, like ZooKeeper's DigestAuthenticationProvider.superDigest; empty for none.")
+                        .asSecret());
     }
 
     @Override

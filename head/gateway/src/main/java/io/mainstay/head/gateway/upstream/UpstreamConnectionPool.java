@@ -1,5 +1,6 @@
 package io.mainstay.head.gateway.upstream;
 
+import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.head.gateway.http1.Http1MessageReader;
 import io.mainstay.head.gateway.http1.HttpHeadWriter;
 import io.mainstay.head.gateway.upstream.UpstreamFailure.Cause;
@@ -27,6 +28,7 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import javax.net.ssl.SSLParameters;
@@ -53,11 +55,11 @@ public final class UpstreamConnectionPool {
     ///
     /// @param tls for services that use TLS
     public record Context(
-            DnsCache dns, UpstreamAddressGuard guard, Clock clock, TlsContextProvider tls) {
+            DnsCache dns, OutboundPolicy policy, Clock clock, TlsContextProvider tls) {
 
         public static Context of(
-                Threads threads, UpstreamAddressGuard guard, Clock clock, TlsContextProvider tls) {
-            return new Context(new DnsCache(threads, clock), guard, clock, tls);
+                Threads threads, OutboundPolicy policy, Clock clock, TlsContextProvider tls) {
+            return new Context(new DnsCache(threads, clock), policy, clock, tls);
         }
     }
 
@@ -219,12 +221,19 @@ public final class UpstreamConnectionPool {
             int connectTimeoutMs,
             ConnectHandler connectHandler) {
         InetAddress address = addresses.get(index);
-        String rejection =
-                shared.guard.rejectionReason(address, backend.port(), backend.isConfigured());
-        if (!rejection.isEmpty()) {
+        Optional<String> rejection =
+                shared.policy.rejectionReason(
+                        backend.host(), address, backend.port(), backend.isConfigured());
+        if (rejection.isPresent() && index + 1 < addresses.size()) {
+            // An allow-list may cover only some of a host's addresses, such as those of IPv4.
+            connect(backend, addresses, index + 1, connectTimeoutMs, connectHandler);
+            return;
+        }
+        if (rejection.isPresent()) {
             connectHandler.onFailure(
                     new UpstreamFailure(
-                            Cause.FORBIDDEN, "is not an allowed gateway target: " + rejection));
+                            Cause.FORBIDDEN,
+                            "is not an allowed gateway target: " + rejection.get()));
             return;
         }
         SslContext tls;

@@ -3,7 +3,6 @@ package io.mainstay.gateway.token;
 import io.mainstay.gateway.caller.Caller;
 import io.mainstay.gateway.token.TokenVerdict.Forbidden;
 import io.mainstay.gateway.token.TokenVerdict.Invalid;
-import io.mainstay.gateway.token.TokenVerdict.UnknownKey;
 import io.mainstay.gateway.token.TokenVerdict.Valid;
 
 import org.jspecify.annotations.Nullable;
@@ -13,10 +12,6 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.PublicKey;
-import java.security.Signature;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -24,64 +19,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Verifies a signed JWT in compact form (RFC 7515, 7519). The key type restricts the algorithm;
-/// the token alone never chooses it.
-public final class JwtVerifier {
-
-    /// The tolerated clock skew between the issuer and this node.
-    private static final long MAX_CLOCK_SKEW_SECONDS = 60;
+/// Reads the claims of a JWT for the gateway's filters. Verifies nothing: see [TokenValidator].
+public final class TokenClaims {
 
     private static final int MAX_TOKEN_CHARS = 16 << 10;
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
-    /// The JDK's name of a signature algorithm, and the key type that it requires.
-    private record Algorithm(String name, String keyType) {}
-
-    private static final Map<String, Algorithm> ALGORITHMS =
-            Map.of(
-                    "RS256", new Algorithm("SHA256withRSA", "RSA"),
-                    "RS384", new Algorithm("SHA384withRSA", "RSA"),
-                    "RS512", new Algorithm("SHA512withRSA", "RSA"),
-                    "ES256", new Algorithm("SHA256withECDSAinP1363Format", "EC"),
-                    "ES384", new Algorithm("SHA384withECDSAinP1363Format", "EC"),
-                    "ES512", new Algorithm("SHA512withECDSAinP1363Format", "EC"));
-
-    private JwtVerifier() {}
-
-    /// @param nowMs the current Unix time
-    public static TokenVerdict verify(String token, TokenRule rule, JwkSet keys, long nowMs) {
-        String[] parts = token.length() > MAX_TOKEN_CHARS ? new String[0] : token.split("\\.", -1);
-        if (parts.length != 3) {
-            return new Invalid("The token is not a signed JWT");
-        }
-        try {
-            JsonNode joseHeader = decodeObject(parts[0]);
-            Algorithm algorithm = ALGORITHMS.get(text(joseHeader, "alg"));
-            boolean allowed =
-                    rule.algorithms().isEmpty()
-                            || rule.algorithms().contains(text(joseHeader, "alg"));
-            if (algorithm == null || !allowed || joseHeader.has("crit")) {
-                return new Invalid(
-                        "The token's signature algorithm or critical header is not accepted");
-            }
-            PublicKey key = keys.find(text(joseHeader, "kid"));
-            if (key == null) {
-                return new UnknownKey();
-            }
-            if (!key.getAlgorithm().equals(algorithm.keyType)) {
-                return new Invalid("The token's signature algorithm does not match its key");
-            }
-            Signature signature = Signature.getInstance(algorithm.name);
-            signature.initVerify(key);
-            signature.update((parts[0] + "." + parts[1]).getBytes(StandardCharsets.US_ASCII));
-            if (!signature.verify(Base64.getUrlDecoder().decode(parts[2]))) {
-                return new Invalid("The token's signature is invalid");
-            }
-            return validateClaims(decodeObject(parts[1]), rule, nowMs / 1_000);
-        } catch (JacksonException | GeneralSecurityException | IllegalArgumentException malformed) {
-            return new Invalid("The token is malformed");
-        }
-    }
+    private TokenClaims() {}
 
     /// Returns a claim without verifying the signature. Use it only to select a route, never to
     /// authenticate.
@@ -118,21 +62,15 @@ public final class JwtVerifier {
         return value.isString() ? value.stringValue() : "";
     }
 
-    private static TokenVerdict validateClaims(JsonNode claims, TokenRule rule, long nowSeconds) {
-        JsonNode expiresAt = claims.path("exp");
-        JsonNode notBefore = claims.path("nbf");
-        if (!expiresAt.isNumber() || expiresAt.asLong() + MAX_CLOCK_SKEW_SECONDS <= nowSeconds) {
-            return new Invalid("The token has expired");
-        }
-        if (notBefore.isNumber() && notBefore.asLong() - MAX_CLOCK_SKEW_SECONDS > nowSeconds) {
-            return new Invalid("The token is not valid yet");
-        }
-        if (!rule.issuer().isEmpty() && !rule.issuer().equals(text(claims, "iss"))) {
-            return new Invalid("The token's issuer is not accepted");
-        }
-        if (!rule.audiences().isEmpty()
-                && texts(claims, "aud").stream().noneMatch(rule.audiences()::contains)) {
-            return new Invalid("The token's audience is not accepted");
+    /// Checks the rule's scopes, and returns the caller that a verified token describes.
+    ///
+    /// @param json the token's payload
+    public static TokenVerdict authorize(String json, TokenRule rule) {
+        JsonNode claims;
+        try {
+            claims = MAPPER.readTree(json);
+        } catch (JacksonException malformed) {
+            return new Invalid("The token is malformed");
         }
         List<String> scopes = new ArrayList<>(texts(claims, "scope"));
         scopes.addAll(texts(claims, "scp"));
