@@ -1,4 +1,5 @@
 package io.mainstay.server.health;
+import java.util.function.BooleanSupplier;
 
 import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.base.ProcessStats;
@@ -23,6 +24,7 @@ import java.util.Map;
 /// @param diskLimitBytes the free disk space below which writes are rejected
 public record NodeStatusProvider(
         NodeCore core,
+        BooleanSupplier hasStarted,
         NodeOverview nodeOverview,
         NodeHistory nodeHistory,
         NodeMetrics nodeMetrics,
@@ -55,7 +57,7 @@ public record NodeStatusProvider(
 
     @Override
     public boolean isReady() {
-        return core.isReady();
+        return hasStarted.getAsBoolean() && core.isReady();
     }
 
     @Override

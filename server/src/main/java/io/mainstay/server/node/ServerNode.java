@@ -77,6 +77,9 @@ public final class ServerNode implements StartedNode {
 
     private final CompletableFuture<String> shutdownRequested = new CompletableFuture<>();
 
+    /// Set once every listener is open.
+    private volatile boolean hasStarted;
+
     private ServerNode() {}
 
     /// Starts a node and returns when it serves clients.
@@ -102,6 +105,7 @@ public final class ServerNode implements StartedNode {
             core.cluster().onStarted(node.addresses());
             node.watchAddresses(core.cluster()::setListeners);
             core.cluster().removed().thenAccept(node.shutdownRequested::complete);
+            node.hasStarted = true;
             LOG.info("node {} is ready: {}", config.nodeId(), node.addresses());
             return node;
         } catch (IOException | RuntimeException e) {
@@ -218,8 +222,7 @@ public final class ServerNode implements StartedNode {
         startController(config, core, collector);
         services.register(
                 NodeStatus.class,
-                new NodeStatusProvider(
-                        core,
+                new NodeStatusProvider(core, () -> hasStarted,
                         overview,
                         history,
                         metrics,

@@ -1,4 +1,12 @@
 package io.mainstay.server.modules;
+import java.util.ArrayList;
+import java.util.List;
+import io.mainstay.head.base.Endpoint;
+import io.mainstay.head.base.NodeStatus;
+import io.mainstay.head.base.HeadContext;
+import io.mainstay.head.base.HeadPort;
+import io.mainstay.head.base.HeadFactory;
+import io.mainstay.head.base.Head;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -77,6 +85,38 @@ class ServerModulesTest {
         }
         try (ServerNode node = ServerNode.start(config)) {
             assertThat(visit(node)).isEqualTo("good day 3");
+        }
+    }
+
+    @Test
+    void nodeIsReadyOnlyAfterItsLastHeadHasStarted() throws Exception {
+        List<NodeStatus> status = new ArrayList<>();
+        HeadFactory lastHead =
+                new HeadFactory() {
+                    @Override
+                    public List<HeadPort> ports() {
+                        return List.of(new HeadPort("last", 4712, "nothing"));
+                    }
+
+                    @Override
+                    public Head start(HeadContext context) {
+                        status.add(context.services().get(NodeStatus.class));
+                        assertThat(status.getFirst().isReady()).isFalse();
+                        return new Head() {
+                            @Override
+                            public List<Endpoint> endpoints() {
+                                return List.of();
+                            }
+
+                            @Override
+                            public void close() {}
+                        };
+                    }
+                };
+        SettingsCatalog catalog = SettingsCatalog.of(ServerModules.MAINSTAY.with(lastHead));
+
+        try (var _ = ServerNode.start(ConfigLoader.load(catalog, null, otherHeadsDisabled(), Map.of()))) {
+            assertThat(status.getFirst().isReady()).isTrue();
         }
     }
 

@@ -112,6 +112,11 @@ public interface GlobalTransactionCoordinator {
     /// Executes an operator's request.
     void operate(String gid, OperatorRequest request, Consumer<TransactionOutcome> done);
 
+    /// Whether this node has a replica of every raft group with transactions. If not, [#find],
+    /// [#list], [#await], [#stats], [#reconcile] and the lists of jobs, topics and discrepancies
+    /// miss what is stored elsewhere.
+    boolean hasAllReplicas();
+
     Optional<GlobalTransaction> find(String gid);
 
     /// Lists transactions, newest first.

@@ -519,6 +519,11 @@ public final class TransactionService implements GlobalTransactionCoordinator {
     }
 
     @Override
+    public boolean hasAllReplicas() {
+        return service.hostsAllDataGroups();
+    }
+
+    @Override
     public Optional<GlobalTransaction> find(String gid) {
         return Optional.ofNullable(lookUp(gid));
     }
@@ -565,7 +570,12 @@ public final class TransactionService implements GlobalTransactionCoordinator {
                         report,
                         new TransactionReconciler.LogView(
                                 all, this::lookUp, isComplete, platform.clock().wallMs()));
-        discrepancyStore.replace(report.service(), found, () -> done.accept(found));
+        if (hasAllReplicas()) {
+            discrepancyStore.replace(report.service(), found, () -> done.accept(found));
+        } else {
+            // A partial comparison must not erase what a complete one has found.
+            done.accept(found);
+        }
     }
 
     @Override

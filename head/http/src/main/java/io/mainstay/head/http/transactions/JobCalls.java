@@ -1,4 +1,5 @@
 package io.mainstay.head.http.transactions;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
@@ -20,8 +21,8 @@ import java.util.function.Consumer;
 
 /// `/api/v1/jobs`: manages jobs, which call a service on a schedule.
 ///
-/// @param jobs `null` if this node does not run jobs
-record JobCalls(@Nullable JobScheduler jobs) {
+/// @param transactions `null` if this node does not run them
+record JobCalls(@Nullable GlobalTransactionCoordinator transactions) {
 
     private static final int BODY_BYTES = 256 << 10;
 
@@ -63,11 +64,10 @@ record JobCalls(@Nullable JobScheduler jobs) {
                 permission,
                 response,
                 request -> {
-                    if (jobs == null) {
-                        request.respondError(
-                                503, "jobs", "jobs are not available on this node", "");
+                    if (transactions == null || !transactions.hasAllReplicas()) {
+                        TransactionRoutes.rejectWithoutReplicas(request, "jobs");
                     } else {
-                        handler.run(jobs, request);
+                        handler.run(transactions.jobs(), request);
                     }
                 });
     }

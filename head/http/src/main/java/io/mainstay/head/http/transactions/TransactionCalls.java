@@ -103,12 +103,8 @@ final class TransactionCalls {
                 permission,
                 response,
                 request -> {
-                    if (transactions == null) {
-                        request.respondError(
-                                503,
-                                "transactions",
-                                "transactions are not available on this node",
-                                "");
+                    if (transactions == null || !transactions.hasAllReplicas()) {
+                        TransactionRoutes.rejectWithoutReplicas(request, "transactions");
                     } else {
                         handler.run(transactions, request);
                     }

@@ -1,4 +1,5 @@
 package io.mainstay.head.http.transactions;
+import io.mainstay.head.http.router.AdminRequest;
 
 import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminRoute;
@@ -17,7 +18,16 @@ public final class TransactionRoutes {
                 context.find(GlobalTransactionCoordinator.class);
         List<AdminRoute> routes = new ArrayList<>();
         routes.addAll(new TransactionCalls(transactions).routes());
-        routes.addAll(new JobCalls(transactions == null ? null : transactions.jobs()).routes());
+        routes.addAll(new JobCalls(transactions).routes());
         return routes;
+    }
+
+    /// Without the data replicas, a list would be empty and every lookup would fail.
+    static void rejectWithoutReplicas(AdminRequest request, String resource) {
+        request.respondError(
+                503,
+                resource,
+                resource + " are not available on this node: it has no data replicas",
+                "Use a node that has them; 'mainstay cluster status --groups' lists them.");
     }
 }
