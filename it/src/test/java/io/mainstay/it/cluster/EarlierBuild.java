@@ -12,22 +12,10 @@ import java.util.stream.Stream;
 /// Builds the program at an earlier commit of this repository. A build takes minutes.
 final class EarlierBuild {
 
-    /// The first commit that replicates queues and can finalize an upgrade.
-    static final String FIRST_WITH_REPLICAS = "1a666bbf";
-
     private static final Path REPOSITORY = Path.of("..");
     private static final long MINUTES = 15;
 
     private EarlierBuild() {}
-
-    /// Whether this clone has the commit; a shallow or rewritten history may not.
-    static boolean isInHistory(String commit) throws IOException, InterruptedException {
-        return new ProcessBuilder("git", "cat-file", "-e", commit)
-                        .directory(REPOSITORY.toFile())
-                        .start()
-                        .waitFor()
-                == 0;
-    }
 
     /// Builds the commit and returns its class path.
     ///

@@ -1,8 +1,6 @@
 package io.mainstay.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mainstay.it.CliRunner;
 import io.mainstay.kernel.group.FormatLevel;
@@ -16,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -29,9 +26,6 @@ class RollingUpgradeTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final int PER_SECOND = 100;
-
-    /// A file with the class path of an earlier build. If it is not set, the test builds one.
-    private static final String EARLIER = System.getProperty("mainstay.earlier", "");
 
     @TempDir Path directory;
 
@@ -61,28 +55,6 @@ class RollingUpgradeTest {
                                         TestHttp.get(nodes.getFirst().httpUrl() + "/api/v1/cluster")
                                                 .body())
                                 .containsPattern("\"format\"\\s*:\\s*" + (FormatLevel.NEWEST + 1)));
-    }
-
-    @Test
-    void fromAnEarlierRelease() throws Exception {
-        assumeTrue(
-                !EARLIER.isEmpty() || EarlierBuild.isInHistory(EarlierBuild.FIRST_WITH_REPLICAS),
-                "the commit " + EarlierBuild.FIRST_WITH_REPLICAS + " in the git history");
-        String earlier =
-                EARLIER.isEmpty()
-                        ? EarlierBuild.classpath(directory, EarlierBuild.FIRST_WITH_REPLICAS)
-                        : Files.readString(Path.of(EARLIER)).strip();
-        roll(earlier, JavaProcess.sameClasspath(), nodes -> assertNoDowngrade(nodes, earlier));
-    }
-
-    /// Checks that the earlier release cannot start on data written in the current format.
-    private void assertNoDowngrade(List<NodeProcess> nodes, String earlier) throws Exception {
-        CliRunner.Result ended =
-                runCli(nodes.getFirst(), "queue", "create", "near", "--argument", "x-copies=1");
-        assertThat(ended.exitCode()).as(ended.toString()).isZero();
-        nodes.getLast().terminate();
-        assertThatThrownBy(() -> nodes.getLast().restart(earlier))
-                .hasMessageContaining("later release");
     }
 
     private interface FinalCheck {

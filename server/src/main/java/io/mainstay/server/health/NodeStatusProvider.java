@@ -1,5 +1,4 @@
 package io.mainstay.server.health;
-import java.util.function.BooleanSupplier;
 
 import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.base.ProcessStats;
@@ -18,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /// Provides the node's status to the heads (protocol listeners).
 ///

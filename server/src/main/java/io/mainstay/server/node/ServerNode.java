@@ -222,7 +222,9 @@ public final class ServerNode implements StartedNode {
         startController(config, core, collector);
         services.register(
                 NodeStatus.class,
-                new NodeStatusProvider(core, () -> hasStarted,
+                new NodeStatusProvider(
+                        core,
+                        () -> hasStarted,
                         overview,
                         history,
                         metrics,

@@ -1,16 +1,14 @@
 package io.mainstay.server.modules;
-import java.util.ArrayList;
-import java.util.List;
-import io.mainstay.head.base.Endpoint;
-import io.mainstay.head.base.NodeStatus;
-import io.mainstay.head.base.HeadContext;
-import io.mainstay.head.base.HeadPort;
-import io.mainstay.head.base.HeadFactory;
-import io.mainstay.head.base.Head;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mainstay.head.base.Endpoint;
+import io.mainstay.head.base.Head;
+import io.mainstay.head.base.HeadContext;
+import io.mainstay.head.base.HeadFactory;
+import io.mainstay.head.base.HeadPort;
+import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.server.config.ConfigException;
 import io.mainstay.server.config.ConfigLoader;
@@ -32,7 +30,9 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /// A module that is added to [ServerModules] is fully integrated without a change anywhere else.
@@ -115,7 +115,9 @@ class ServerModulesTest {
                 };
         SettingsCatalog catalog = SettingsCatalog.of(ServerModules.MAINSTAY.with(lastHead));
 
-        try (var _ = ServerNode.start(ConfigLoader.load(catalog, null, otherHeadsDisabled(), Map.of()))) {
+        try (var _ =
+                ServerNode.start(
+                        ConfigLoader.load(catalog, null, otherHeadsDisabled(), Map.of()))) {
             assertThat(status.getFirst().isReady()).isTrue();
         }
     }

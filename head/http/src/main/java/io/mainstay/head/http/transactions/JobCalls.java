@@ -1,5 +1,4 @@
 package io.mainstay.head.http.transactions;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
@@ -9,6 +8,7 @@ import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.ListPager;
 import io.mainstay.head.http.router.NamedJson;
 import io.mainstay.head.http.router.ResponseType;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.JobOutcome;
 import io.mainstay.transactions.api.JobScheduler;
 import io.mainstay.transactions.api.ScheduledJob;

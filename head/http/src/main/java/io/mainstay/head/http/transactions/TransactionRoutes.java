@@ -1,7 +1,7 @@
 package io.mainstay.head.http.transactions;
-import io.mainstay.head.http.router.AdminRequest;
 
 import io.mainstay.head.http.router.AdminContext;
+import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 
