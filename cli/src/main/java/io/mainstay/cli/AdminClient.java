@@ -215,6 +215,16 @@ public final class AdminClient {
                     connection, connection.exchange(head, body, responseTimeout));
         } catch (IOException cause) {
             connection.close();
+            if ("http".equals(server.getScheme())
+                    && !connection.hasReceivedText()
+                    && !(cause instanceof SocketTimeoutException)
+                    && AdminHttpConnection.speaksTls(server, timeout)) {
+                throw new CliException(
+                        ExitCode.CANNOT_CONNECT,
+                        "%s requires TLS: use --server https://%s (or MAINSTAY_SERVER), and --ca for a private CA."
+                                .formatted(server, server.getRawAuthority().replaceAll(".*@", "")),
+                        cause);
+            }
             throw toCliException(cause, responseTimeout);
         }
     }

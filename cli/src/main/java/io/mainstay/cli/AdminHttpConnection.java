@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Locale;
 
@@ -29,6 +30,9 @@ final class AdminHttpConnection {
 
     private final Socket socket;
     private final InputStream in;
+
+    /// The first byte that the server sent, or -1.
+    private int firstByte = -1;
 
     private AdminHttpConnection(Socket socket) throws IOException {
         this.socket = socket;
@@ -53,6 +57,23 @@ final class AdminHttpConnection {
             socket.close();
             throw e;
         }
+    }
+
+    /// Returns whether the server of an `http` URL responds to a TLS handshake. Sends no request.
+    static boolean speaksTls(URI server, Duration timeout) {
+        int port = server.getPort() >= 0 ? server.getPort() : 80;
+        try {
+            open(URI.create("https://" + server.getHost() + ":" + port), null, timeout).close();
+            return true;
+        } catch (IOException failed) {
+            // An untrusted certificate shows TLS too.
+            return failed.getCause() instanceof CertificateException;
+        }
+    }
+
+    /// Returns whether the server has responded with text. A TLS port sends nothing or an alert.
+    boolean hasReceivedText() {
+        return firstByte >= ' ';
     }
 
     private static Socket startTls(
@@ -178,6 +199,9 @@ final class AdminHttpConnection {
         for (int c = in.read(); c != '\n'; c = in.read()) {
             if (c < 0) {
                 throw new java.io.EOFException("the response is truncated");
+            }
+            if (firstByte < 0) {
+                firstByte = c;
             }
             if (line.length() == MAX_LINE) {
                 throw new IOException("a line of the response is too long");

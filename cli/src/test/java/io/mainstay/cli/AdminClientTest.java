@@ -70,7 +70,8 @@ class AdminClientTest {
         StringBuilder head = new StringBuilder();
         while (head.indexOf("\r\n\r\n") < 0) {
             int next = in.read();
-            if (next < 0) {
+            // Rejects a TLS handshake, as HTTP servers do.
+            if (next < 0 || (head.isEmpty() && next < ' ')) {
                 throw new IOException("no more requests");
             }
             head.append((char) next);

@@ -51,6 +51,11 @@ public final class EmbeddedNode extends TestNode {
         }
     }
 
+    /// Returns the URL of each open port, by listener name.
+    public Map<String, String> addresses() {
+        return node.addresses();
+    }
+
     @Override
     public void close() {
         node.close();

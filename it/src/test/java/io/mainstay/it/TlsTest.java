@@ -62,6 +62,7 @@ class TlsTest {
                             "--server",
                             node.httpUrl().replace("https", "http"));
             assertThat(plain.exitCode()).isEqualTo(3);
+            assertThat(plain.err()).contains("requires TLS", "--server " + node.httpUrl());
         }
     }
 

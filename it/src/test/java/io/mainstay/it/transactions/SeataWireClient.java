@@ -43,7 +43,11 @@ public final class SeataWireClient implements AutoCloseable {
     private final Socket socket;
 
     public SeataWireClient(int port) throws IOException {
-        socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        this(new Socket(InetAddress.getLoopbackAddress(), port));
+    }
+
+    public SeataWireClient(Socket socket) throws IOException {
+        this.socket = socket;
         socket.setSoTimeout(60_000);
     }
 

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /// The `doctor` checks of the configuration: ports, addresses and TLS.
 final class ConfigChecks {
@@ -28,6 +29,9 @@ final class ConfigChecks {
         List<DoctorFinding> findings = new ArrayList<>();
         findings.add(checkBind(config));
         findings.add(checkTls(config, now));
+        if (config.tls() != null) {
+            findings.add(checkPlaintext(config));
+        }
         findings.add(checkConsole(config));
         for (HeadFactory head : config.modules().heads()) {
             if (head.isEnabled(config.values())) {
@@ -71,12 +75,25 @@ final class ConfigChecks {
                                 DoctorFinding.bad(
                                         "tls",
                                         problem,
-                                        "Provide a PEM certificate and its PKCS #8 key, both readable by this user."))
+                                        "Provide a PEM certificate and its unencrypted key, both readable by this user."))
                 .orElseGet(
                         () ->
                                 TlsFileValidator.certificateExpiry(tls)
                                         .map(expiry -> checkExpiry(expiry, now))
                                         .orElse(TLS_ON));
+    }
+
+    static DoctorFinding checkPlaintext(NodeConfig config) {
+        String ports =
+                config.plaintextPorts().entrySet().stream()
+                        .map(port -> port.getKey() + " (" + port.getValue() + ")")
+                        .collect(Collectors.joining(", "));
+        return ports.isEmpty()
+                ? DoctorFinding.ok("plaintext", "every client port requires TLS")
+                : DoctorFinding.warn(
+                        "plaintext",
+                        "these ports accept clients without TLS: " + ports,
+                        "Move their clients to TLS, then set tls.required to true.");
     }
 
     static DoctorFinding checkExpiry(Instant expiry, Instant now) {

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
@@ -109,6 +110,28 @@ public final class StartCommand implements Callable<Integer> {
         return message == null ? failure.toString() : message;
     }
 
+    /// Returns the banner's lines about open ports that accept plaintext despite a certificate.
+    static List<String> plaintextNotice(Map<String, String> addresses, NodeConfig config) {
+        List<String> ports =
+                config.plaintextPorts().keySet().stream()
+                        .filter(addresses::containsKey)
+                        .map(
+                                id ->
+                                        id
+                                                + " ("
+                                                + addresses
+                                                        .getOrDefault(id, "")
+                                                        .replaceAll(".*:", "")
+                                                + ")")
+                        .toList();
+        return config.tls() == null || ports.isEmpty()
+                ? List.of()
+                : List.of(
+                        "These ports accept clients without TLS: " + String.join(", ", ports),
+                        "Set tls.required=true to require TLS on every port.",
+                        "");
+    }
+
     private void printBanner(Map<String, String> addresses, NodeConfig config) {
         CommandSpec present = spec;
         if (present == null) {
@@ -121,6 +144,7 @@ public final class StartCommand implements Callable<Integer> {
         addresses.forEach(table::row);
         table.print(out);
         out.println();
+        plaintextNotice(addresses, config).forEach(out::println);
         String http = addresses.get("http");
         if (http != null) {
             out.println("Console    " + http);

@@ -5,6 +5,7 @@ import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
+import io.mainstay.head.base.TlsSettings;
 import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.server.config.ConfigOrigin.Layer;
 import io.mainstay.server.config.ResolvedConfig.Value;
@@ -191,6 +192,7 @@ public final class ConfigLoader {
             }
         }
         validateCollector(all.value("traces.otlp-endpoint"));
+        TlsSettings.check(all).forEach(problem -> report(all, problem));
         validateAllowList(all);
         validateUniquePorts(all);
         validateBackups(all);
@@ -267,7 +269,7 @@ public final class ConfigLoader {
         Map<Integer, HeadPort> owners = new HashMap<>();
         for (HeadPort head : settings.ports()) {
             int port = head.port(all);
-            if (port == 0 || !all.isOn(head.id() + ".enabled")) {
+            if (port == 0 || !head.isEnabled(all)) {
                 continue;
             }
             HeadPort other = owners.putIfAbsent(port, head);

@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /// The validated configuration of a node. See [SettingsCatalog] for units and ranges. The settings
 /// of a single domain or head are only in `values`.
@@ -51,6 +53,15 @@ public record NodeConfig(
     /// Returns the domains and heads that make up the node.
     public ServerModules modules() {
         return values.settings().modules();
+    }
+
+    /// Returns the configured client ports that accept plaintext, by listener name.
+    public Map<String, Integer> plaintextPorts() {
+        Map<String, Integer> ports = new LinkedHashMap<>();
+        modules().heads().stream()
+                .filter(head -> head.isEnabled(values))
+                .forEach(head -> ports.putAll(head.plaintextPorts(values)));
+        return ports;
     }
 
     /// Whether the bind address is reachable from other machines, that is, not loopback.

@@ -6,6 +6,7 @@ import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
+import io.mainstay.head.base.TlsSettings;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.server.modules.ServerModules;
@@ -186,7 +187,14 @@ public final class SettingsCatalog {
                         "tls.certificate",
                         "",
                         "PEM file with the certificate chain; with tls.key it turns TLS on."));
-        to.add(Setting.of(Type.PATH, "tls.key", "", "PEM file with the private key, as PKCS #8."));
+        to.add(
+                Setting.of(
+                        Type.PATH,
+                        "tls.key",
+                        "",
+                        "PEM file with the unencrypted private key, as PKCS #8, PKCS #1 or SEC 1."));
+        to.add(TlsSettings.REQUIRED);
+        to.add(TlsSettings.ALLOW_PLAINTEXT);
         to.add(
                 Setting.choice(
                         "log.format",

@@ -102,10 +102,18 @@ class TlsFileValidatorTest {
 
     @Test
     void keyInAnotherFormatGetsAConversionHint() throws Exception {
-        Path old = write("old.pem", "RSA PRIVATE KEY", new byte[9]);
+        Path old = write("old.pem", "OPENSSH PRIVATE KEY", new byte[9]);
         assertThat(problem(certificate, old)).contains("openssl pkcs8 -topk8 -nocrypt");
         Path encrypted = write("encrypted.pem", "ENCRYPTED PRIVATE KEY", new byte[9]);
         assertThat(problem(certificate, encrypted)).contains("openssl pkcs8 -topk8 -nocrypt");
+    }
+
+    @Test
+    void malformedTraditionalKeyIsReported() throws Exception {
+        for (int length : new int[] {0, 9}) {
+            assertThat(problem(certificate, write("bad.pem", "EC PRIVATE KEY", new byte[length])))
+                    .contains("contains no key for the certificate's algorithm EC");
+        }
     }
 
     @Test

@@ -84,8 +84,10 @@ public final class AmqpHead implements Head {
         AmqpHead head = new AmqpHead(server);
         boolean started = false;
         try {
-            TcpPort plain = new TcpPort("amqp", "amqp", config.host(), config.port(), null);
-            head.endpoints.add(server.listen(plain, () -> new AmqpConnection(shared, false)));
+            if (config.port() != AmqpHeadConfig.NO_PORT) {
+                TcpPort plain = new TcpPort("amqp", "amqp", config.host(), config.port(), null);
+                head.endpoints.add(server.listen(plain, () -> new AmqpConnection(shared, false)));
+            }
             AmqpHeadConfig.Tls tls = config.tls();
             if (tls != null) {
                 head.endpoints.add(
@@ -121,14 +123,9 @@ public final class AmqpHead implements Head {
         return List.copyOf(endpoints);
     }
 
-    /// The bound plaintext port.
+    /// The first bound port: the plaintext port, if there is one.
     public int port() {
         return endpoints.getFirst().port();
-    }
-
-    /// The bound TLS port, or 0 if there is none.
-    public int tlsPort() {
-        return endpoints.size() > 1 ? endpoints.get(1).port() : 0;
     }
 
     /// The number of open sockets.

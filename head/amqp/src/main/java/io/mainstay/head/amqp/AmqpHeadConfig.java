@@ -10,7 +10,7 @@ import java.util.Set;
 /// Addresses and limits of the AMQP listener.
 ///
 /// @param host the address to bind
-/// @param port the plaintext port; 0 picks a free one
+/// @param port the plaintext port; 0 picks a free one, and [#NO_PORT] opens none
 /// @param tls the TLS settings, or `null` to disable TLS
 /// @param messageMaxBytes the maximum message body size, from 1 byte to 512 MiB
 /// @param maxConnections the maximum number of client connections, at least 1
@@ -30,6 +30,8 @@ public record AmqpHeadConfig(
         Set<String> loopbackUsers,
         String nodeName) {
 
+    public static final int NO_PORT = -1;
+
     /// RabbitMQ's default since 4.0.
     public static final int MESSAGE_MAX_BYTES = 16 << 20;
 
@@ -44,7 +46,7 @@ public record AmqpHeadConfig(
     private static final int MESSAGE_SIZE_CEILING_BYTES = 512 << 20;
 
     public AmqpHeadConfig {
-        Check.that(port >= 0 && port <= 65_535, "amqp.port is %s, allowed: 0 to 65535", port);
+        Check.that(port >= NO_PORT && port <= 65_535, "amqp.port is %s, allowed: 0 to 65535", port);
         Check.that(
                 maxConnections > 0,
                 "amqp.max-connections is %s, allowed: at least 1",
@@ -66,7 +68,7 @@ public record AmqpHeadConfig(
 
     /// @param port the TLS port; 0 picks a free one
     /// @param certificate PEM file with the certificate chain
-    /// @param key PEM file with the private key (PKCS #8)
+    /// @param key PEM file with the private key
     /// @param clients the client certificate settings, or `null` to request no client certificates
     public record Tls(int port, Path certificate, Path key, @Nullable ClientCertificates clients) {
 

@@ -12,6 +12,7 @@ import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
+import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.messaging.api.HalfMessageStore;
 import io.mainstay.messaging.api.Messaging;
@@ -28,7 +29,8 @@ import java.util.Set;
 public final class AmqpHeadFactory implements HeadFactory {
 
     private static final HeadPort PLAIN = new HeadPort("amqp", 5672, "AMQP 0-9-1");
-    private static final HeadPort TLS = new HeadPort("amqps", 5671, "AMQP 0-9-1 over TLS", true);
+    private static final HeadPort TLS =
+            new HeadPort("amqps", 5671, "AMQP 0-9-1 over TLS", Encryption.ALWAYS);
     private static final String CLIENT_CA = "amqps.client-ca";
 
     @Override
@@ -36,10 +38,10 @@ public final class AmqpHeadFactory implements HeadFactory {
         return List.of(PLAIN, TLS);
     }
 
-    /// The TLS port is disabled whenever the plaintext port is.
+    /// `amqp.enabled` applies to the TLS port too.
     @Override
     public boolean isEnabled(SettingValues values) {
-        return PLAIN.isEnabled(values);
+        return values.isOn("amqp.enabled") && HeadFactory.super.isEnabled(values);
     }
 
     @Override
@@ -118,7 +120,7 @@ public final class AmqpHeadFactory implements HeadFactory {
         return AmqpHead.start(
                 new AmqpHeadConfig(
                         context.host(),
-                        PLAIN.port(values),
+                        PLAIN.isEnabled(values) ? PLAIN.port(values) : AmqpHeadConfig.NO_PORT,
                         tlsConfig(context),
                         values.intValue("amqp.message-max-bytes"),
                         values.intValue("amqp.max-connections"),

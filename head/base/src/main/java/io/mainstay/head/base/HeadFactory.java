@@ -5,7 +5,9 @@ import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
 
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /// Plugs a protocol into the server: declares its ports and settings, and starts its [Head]. The
 /// server knows protocols only through a list of these factories.
@@ -31,6 +33,17 @@ public interface HeadFactory {
     /// Returns whether the head is started. By default it is if one of its ports is enabled.
     default boolean isEnabled(SettingValues values) {
         return ports().stream().anyMatch(port -> port.isEnabled(values));
+    }
+
+    /// Returns the configured ports of a started head that accept plaintext, by [Endpoint#id].
+    default Map<String, Integer> plaintextPorts(SettingValues values) {
+        Map<String, Integer> plaintext = new LinkedHashMap<>();
+        for (HeadPort port : ports()) {
+            if (port.isEnabled(values) && port.acceptsPlaintext(values)) {
+                plaintext.put(port.id(), port.port(values));
+            }
+        }
+        return plaintext;
     }
 
     /// Returns whether the node starts without this head if another program uses its port and none

@@ -1,6 +1,11 @@
 package io.mainstay.head.base;
 
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -25,7 +30,7 @@ import java.util.regex.Pattern;
 public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
 
     private static final Pattern KEY =
-            Pattern.compile("-----BEGIN ([A-Z ]*)PRIVATE KEY-----([^-]+)-----END");
+            Pattern.compile("-----BEGIN ([A-Z ]*)PRIVATE KEY-----(.+?)-----END", Pattern.DOTALL);
 
     public TlsKeyMaterial {
         chain = List.copyOf(chain);
@@ -38,7 +43,7 @@ public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
             throws InvalidFileException {
         List<X509Certificate> chain = readCertificates(certificateSetting, files.certificate());
         PublicKey publicKey = chain.getFirst().getPublicKey();
-        PrivateKey key = key(keySetting, files.key(), publicKey.getAlgorithm());
+        PrivateKey key = key(keySetting, files.key(), publicKey);
         if (!isKeyPair(publicKey, key)) {
             throw new InvalidFileException(
                     keySetting,
@@ -70,30 +75,55 @@ public record TlsKeyMaterial(List<X509Certificate> chain, PrivateKey key) {
         throw new InvalidFileException(key, file, "contains no PEM certificate");
     }
 
-    private static PrivateKey key(String name, Path file, String algorithm)
+    private static PrivateKey key(String name, Path file, PublicKey publicKey)
             throws InvalidFileException {
         String text = new String(TlsFileReader.read(name, file), StandardCharsets.ISO_8859_1);
         Matcher found = KEY.matcher(text);
         if (!found.find()) {
             throw new InvalidFileException(name, file, "contains no PEM private key");
         }
-        if (!found.group(1).isEmpty()) {
+        String label = found.group(1).strip();
+        if (!List.of("", "RSA", "EC").contains(label) || found.group(2).contains("Proc-Type:")) {
             throw new InvalidFileException(
                     name,
                     file,
-                    "contains a key that is not unencrypted PKCS #8: convert it with 'openssl pkcs8 -topk8 -nocrypt'");
+                    "contains a key that is encrypted, or is not PKCS #8, PKCS #1 or SEC 1: convert it with 'openssl pkcs8 -topk8 -nocrypt'");
         }
+        String algorithm = publicKey.getAlgorithm();
         try {
             byte[] encoded = Base64.getMimeDecoder().decode(found.group(2));
             return KeyFactory.getInstance(algorithm)
-                    .generatePrivate(new PKCS8EncodedKeySpec(encoded));
-        } catch (IllegalArgumentException | GeneralSecurityException malformed) {
+                    .generatePrivate(
+                            new PKCS8EncodedKeySpec(
+                                    label.isEmpty() ? encoded : toPkcs8(encoded, publicKey)));
+        } catch (IllegalArgumentException
+                | IllegalStateException
+                | IOException
+                | GeneralSecurityException malformed) {
             throw new InvalidFileException(
                     name,
                     file,
                     "contains no key for the certificate's algorithm " + algorithm,
                     malformed);
         }
+    }
+
+    /// Wraps a PKCS #1 or SEC 1 key in PKCS #8, with the algorithm and curve of its public key.
+    private static byte[] toPkcs8(byte[] key, PublicKey publicKey) throws IOException {
+        if (key.length == 0) {
+            throw new IOException("the key is empty");
+        }
+        return new PrivateKeyInfo(
+                        SubjectPublicKeyInfo.getInstance(publicKey.getEncoded()).getAlgorithm(),
+                        ASN1Sequence.getInstance(key))
+                .getEncoded();
+    }
+
+    /// Returns the private key as PKCS #8 in PEM.
+    public String keyAsPem() {
+        return "-----BEGIN PRIVATE KEY-----\n"
+                + Base64.getMimeEncoder().encodeToString(key.getEncoded())
+                + "\n-----END PRIVATE KEY-----\n";
     }
 
     /// Checks that the keys match by signing with one and verifying with the other.

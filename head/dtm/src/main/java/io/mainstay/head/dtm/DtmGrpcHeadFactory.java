@@ -1,12 +1,16 @@
 package io.mainstay.head.dtm;
 
+import io.mainstay.common.setting.SettingValues;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
+import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.head.base.TlsKeyFiles;
+import io.mainstay.head.base.TlsKeyMaterial.InvalidFileException;
+import io.mainstay.head.web.WebServer;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
@@ -14,9 +18,9 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.net.PemKeyCertOptions;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +29,20 @@ import java.util.concurrent.TimeUnit;
 public final class DtmGrpcHeadFactory implements HeadFactory {
 
     private static final HeadPort PORT =
-            new HeadPort("dtm-grpc", 36790, "dtm gRPC API for distributed transactions");
+            new HeadPort(
+                    "dtm-grpc",
+                    36790,
+                    "dtm gRPC API for distributed transactions",
+                    Encryption.WITH_CERTIFICATE);
+
+    /// Serves TLS while `tls.allow-plaintext` keeps the main port in plaintext.
+    private static final HeadPort TLS =
+            new HeadPort(
+                    "dtm-grpc-tls",
+                    36791,
+                    "dtm gRPC API over TLS, for a migration",
+                    Encryption.ALWAYS,
+                    false);
 
     private static final int IDLE_SECONDS = 120;
     private static final int CALLS_PER_CONNECTION = 1_000;
@@ -34,7 +51,13 @@ public final class DtmGrpcHeadFactory implements HeadFactory {
 
     @Override
     public List<HeadPort> ports() {
-        return List.of(PORT);
+        return List.of(PORT, TLS);
+    }
+
+    /// The second port is disabled whenever the main port is.
+    @Override
+    public boolean isEnabled(SettingValues values) {
+        return PORT.isEnabled(values);
     }
 
     @Override
@@ -55,7 +78,30 @@ public final class DtmGrpcHeadFactory implements HeadFactory {
         QueueBranchAuthorizer authorizer =
                 new QueueBranchAuthorizer(
                         context.authenticator(), () -> messaging.topology().view());
-        int port = PORT.port(context.settings());
+        DtmGrpcRouter router =
+                new DtmGrpcRouter(
+                        new DtmTransactionHandler(transactions, authorizer),
+                        new MessageTopicCalls(transactions.topics(), authorizer),
+                        context.authenticator(),
+                        context.settings().intValue(WebServerConfig.BODY_MAX_BYTES.key()));
+        Running running = new Running(new ArrayList<>(), new ArrayList<>());
+        try {
+            for (HeadPort port : ports()) {
+                if (port.isEnabled(context.settings())) {
+                    listen(context, port, router, running);
+                }
+            }
+        } catch (PortUnavailableException unavailable) {
+            running.close();
+            throw unavailable;
+        }
+        return running;
+    }
+
+    private static void listen(
+            HeadContext context, HeadPort headPort, DtmGrpcRouter router, Running running)
+            throws PortUnavailableException {
+        int port = headPort.port(context.settings());
         HttpServerOptions options =
                 new HttpServerOptions()
                         .setHost(context.host())
@@ -65,22 +111,13 @@ public final class DtmGrpcHeadFactory implements HeadFactory {
                                 new Http2Settings()
                                         .setMaxConcurrentStreams(CALLS_PER_CONNECTION)
                                         .setMaxHeaderListSize(HEADER_BYTES));
-        TlsKeyFiles tls = context.tls();
-        if (tls != null) {
-            options.setSsl(true)
-                    .setUseAlpn(true)
-                    .setKeyCertOptions(
-                            new PemKeyCertOptions()
-                                    .setCertPath(tls.certificate().toString())
-                                    .setKeyPath(tls.key().toString()));
-        }
-        DtmGrpcRouter router =
-                new DtmGrpcRouter(
-                        new DtmTransactionHandler(transactions, authorizer),
-                        new MessageTopicCalls(transactions.topics(), authorizer),
-                        context.authenticator(),
-                        context.settings().intValue(WebServerConfig.BODY_MAX_BYTES.key()));
+        TlsKeyFiles tls = headPort.acceptsPlaintext(context.settings()) ? null : context.tls();
         try {
+            if (tls != null) {
+                options.setSsl(true)
+                        .setUseAlpn(true)
+                        .setKeyCertOptions(WebServer.keyCertOptions(tls));
+            }
             HttpServer server =
                     context.services()
                             .get(Vertx.class)
@@ -90,37 +127,36 @@ public final class DtmGrpcHeadFactory implements HeadFactory {
                             .toCompletionStage()
                             .toCompletableFuture()
                             .join();
-            return new Running(
-                    server,
-                    new Endpoint(
-                            PORT.id(),
-                            tls == null ? "http" : "https",
-                            context.host(),
-                            server.actualPort()));
-        } catch (CompletionException failed) {
+            running.servers().add(server);
+            running.endpoints()
+                    .add(
+                            new Endpoint(
+                                    headPort.id(),
+                                    tls == null ? "http" : "https",
+                                    context.host(),
+                                    server.actualPort()));
+        } catch (CompletionException | InvalidFileException failed) {
             throw PortUnavailableException.of(
-                    PORT.id(),
+                    headPort.id(),
                     context.host(),
                     port,
                     failed.getCause() == null ? failed : failed.getCause());
         }
     }
 
-    private record Running(HttpServer server, Endpoint endpoint) implements Head {
-
-        @Override
-        public List<Endpoint> endpoints() {
-            return List.of(endpoint);
-        }
+    /// The lists do not change once the head has started.
+    private record Running(List<HttpServer> servers, List<Endpoint> endpoints) implements Head {
 
         @Override
         public void close() {
-            server.close()
-                    .toCompletionStage()
-                    .toCompletableFuture()
-                    .completeOnTimeout(null, CLOSE_SECONDS, TimeUnit.SECONDS)
-                    .exceptionally(_ -> null)
-                    .join();
+            for (HttpServer server : servers) {
+                server.close()
+                        .toCompletionStage()
+                        .toCompletableFuture()
+                        .completeOnTimeout(null, CLOSE_SECONDS, TimeUnit.SECONDS)
+                        .exceptionally(_ -> null)
+                        .join();
+            }
         }
     }
 }

@@ -7,6 +7,7 @@ import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
+import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.web.WebServer;
 import io.mainstay.head.web.WebServerConfig;
@@ -26,7 +27,11 @@ import java.util.List;
 public final class DtmHeadFactory implements HeadFactory {
 
     private static final HeadPort PORT =
-            new HeadPort("dtm", 36789, "dtm HTTP API for distributed transactions");
+            new HeadPort(
+                    "dtm",
+                    36789,
+                    "dtm HTTP API for distributed transactions",
+                    Encryption.WITH_CERTIFICATE);
 
     private static final String TARGETS = "transactions.local-targets";
 

@@ -7,6 +7,7 @@ import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
+import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.base.PortAuthenticator;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.registry.api.InstanceKey;
@@ -19,7 +20,8 @@ import java.util.List;
 /// Adds the Eureka listener and the bridge to existing Eureka servers to a node.
 public final class EurekaHeadFactory implements HeadFactory {
 
-    private static final HeadPort PORT = new HeadPort("eureka", 8761, "Eureka's REST protocol");
+    private static final HeadPort PORT =
+            new HeadPort("eureka", 8761, "Eureka's REST protocol", Encryption.WITH_CERTIFICATE);
 
     @Override
     public List<HeadPort> ports() {

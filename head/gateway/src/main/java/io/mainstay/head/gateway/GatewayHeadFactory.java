@@ -8,6 +8,7 @@ import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
+import io.mainstay.head.base.HeadPort.Encryption;
 
 import java.io.IOException;
 import java.util.List;
@@ -21,7 +22,8 @@ public final class GatewayHeadFactory implements HeadFactory {
                     "gateway",
                     8000,
                     "HTTP gateway that routes requests to services; opens with the first route");
-    static final HeadPort SECURE = new HeadPort("gateway-tls", 8443, "HTTP gateway over TLS", true);
+    static final HeadPort SECURE =
+            new HeadPort("gateway-tls", 8443, "HTTP gateway over TLS", Encryption.ALWAYS);
 
     private static final Setting MAX_CONNECTIONS =
             Setting.number(

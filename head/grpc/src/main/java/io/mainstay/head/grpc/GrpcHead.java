@@ -11,6 +11,9 @@ import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.PortUnavailableException;
+import io.mainstay.head.base.TlsKeyFiles;
+import io.mainstay.head.base.TlsKeyMaterial;
+import io.mainstay.head.base.TlsKeyMaterial.InvalidFileException;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads.Handle;
 import io.mainstay.registry.api.ServiceRegistry;
@@ -18,7 +21,9 @@ import io.mainstay.registry.push.PushEngine;
 import io.mainstay.registry.session.RegistrySessionManager;
 import io.mainstay.registry.v1.ClientFrame;
 import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.ssl.SslContextBuilder;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,11 +31,12 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 import javax.net.ssl.SSLException;
 
-/// Serves the service registry's gRPC streaming protocol on one port. Stop it before the registry.
+/// Serves the service registry's gRPC streaming protocol. Stop it before the registry.
 public final class GrpcHead implements Head {
 
     private static final Logger LOG = LoggerFactory.getLogger(GrpcHead.class);
@@ -60,15 +66,15 @@ public final class GrpcHead implements Head {
 
     private static final long CLOSE_SECONDS = 2;
 
-    private final GrpcHeadConfig config;
-    private final Server server;
+    private final ServerServiceDefinition service;
     private final Handle ticker;
     private final OpenRegistryStreams openStreams;
+    private final List<Server> servers = new CopyOnWriteArrayList<>();
+    private final List<Endpoint> endpoints = new CopyOnWriteArrayList<>();
 
     private GrpcHead(
-            GrpcHeadConfig config, Server server, Handle ticker, OpenRegistryStreams openStreams) {
-        this.config = config;
-        this.server = server;
+            ServerServiceDefinition service, Handle ticker, OpenRegistryStreams openStreams) {
+        this.service = service;
         this.ticker = ticker;
         this.openStreams = openStreams;
     }
@@ -102,36 +108,6 @@ public final class GrpcHead implements Head {
                         return stream;
                     }
                 };
-        NettyServerBuilder builder =
-                NettyServerBuilder.forAddress(new InetSocketAddress(config.host(), config.port()))
-                        .directExecutor()
-                        .maxInboundMessageSize(GrpcLimits.MAX_FRAME_BYTES)
-                        .maxInboundMetadataSize(GrpcLimits.MAX_METADATA_BYTES)
-                        .maxConcurrentCallsPerConnection(GrpcLimits.MAX_CALLS_PER_CONNECTION)
-                        .permitKeepAliveTime(1, TimeUnit.SECONDS)
-                        .permitKeepAliveWithoutCalls(false)
-                        .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
-                        .keepAliveTimeout(PING_SECONDS / 2, TimeUnit.SECONDS)
-                        .handshakeTimeout(10, TimeUnit.SECONDS)
-                        .addService(
-                                ServerServiceDefinition.builder(RegistryMethodDescriptor.SERVICE)
-                                        .addMethod(RegistryMethodDescriptor.CONNECT, handler)
-                                        .build());
-        Server server;
-        try {
-            if (config.certificate() != null && config.key() != null) {
-                builder.sslContext(
-                        GrpcSslContexts.forServer(
-                                        config.certificate().toFile(), config.key().toFile())
-                                .build());
-            }
-            server = builder.build().start();
-        } catch (SSLException | IllegalArgumentException invalid) {
-            throw unavailable(config, invalid);
-        } catch (IOException bindFailure) {
-            throw unavailable(
-                    config, bindFailure.getCause() == null ? bindFailure : bindFailure.getCause());
-        }
         Handle ticker =
                 platform.threads()
                         .every(
@@ -142,22 +118,72 @@ public final class GrpcHead implements Head {
                                     openStreams.tick();
                                     sessions.tick();
                                 });
-        return new GrpcHead(config, server, ticker, openStreams);
+        GrpcHead head =
+                new GrpcHead(
+                        ServerServiceDefinition.builder(RegistryMethodDescriptor.SERVICE)
+                                .addMethod(RegistryMethodDescriptor.CONNECT, handler)
+                                .build(),
+                        ticker,
+                        openStreams);
+        head.listen(
+                "grpc",
+                config.host(),
+                config.port(),
+                config.certificate() == null || config.key() == null
+                        ? null
+                        : new TlsKeyFiles(config.certificate(), config.key()));
+        return head;
     }
 
-    private static PortUnavailableException unavailable(GrpcHeadConfig config, Throwable cause) {
-        return PortUnavailableException.of("grpc", config.host(), config.port(), cause);
+    /// Opens a port, and closes the whole head if that fails.
+    ///
+    /// @param tls `null` for plaintext
+    void listen(String id, String host, int port, @Nullable TlsKeyFiles tls)
+            throws PortUnavailableException {
+        NettyServerBuilder builder =
+                NettyServerBuilder.forAddress(new InetSocketAddress(host, port))
+                        .directExecutor()
+                        .maxInboundMessageSize(GrpcLimits.MAX_FRAME_BYTES)
+                        .maxInboundMetadataSize(GrpcLimits.MAX_METADATA_BYTES)
+                        .maxConcurrentCallsPerConnection(GrpcLimits.MAX_CALLS_PER_CONNECTION)
+                        .permitKeepAliveTime(1, TimeUnit.SECONDS)
+                        .permitKeepAliveWithoutCalls(false)
+                        .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
+                        .keepAliveTimeout(PING_SECONDS / 2, TimeUnit.SECONDS)
+                        .handshakeTimeout(10, TimeUnit.SECONDS)
+                        .addService(service);
+        try {
+            if (tls != null) {
+                TlsKeyMaterial keys = TlsKeyMaterial.read("certificate", "key", tls);
+                builder.sslContext(
+                        GrpcSslContexts.configure(
+                                        SslContextBuilder.forServer(keys.key(), keys.chain()))
+                                .build());
+            }
+            Server server = builder.build().start();
+            servers.add(server);
+            endpoints.add(new Endpoint(id, tls == null ? "http" : "https", host, server.getPort()));
+        } catch (SSLException | InvalidFileException | IllegalArgumentException invalid) {
+            close();
+            throw PortUnavailableException.of(id, host, port, invalid);
+        } catch (IOException bindFailure) {
+            close();
+            throw PortUnavailableException.of(
+                    id,
+                    host,
+                    port,
+                    bindFailure.getCause() == null ? bindFailure : bindFailure.getCause());
+        }
     }
 
     @Override
     public List<Endpoint> endpoints() {
-        String scheme = config.certificate() == null ? "http" : "https";
-        return List.of(new Endpoint("grpc", scheme, config.host(), port()));
+        return List.copyOf(endpoints);
     }
 
-    /// Returns the bound port.
+    /// Returns the bound main port.
     public int port() {
-        return server.getPort();
+        return endpoints.getFirst().port();
     }
 
     /// Returns the number of open streams.
@@ -169,9 +195,11 @@ public final class GrpcHead implements Head {
     @Override
     public void close() {
         ticker.close();
-        server.shutdownNow();
+        servers.forEach(Server::shutdownNow);
         try {
-            server.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
+            for (Server server : servers) {
+                server.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -2,10 +2,12 @@ package io.mainstay.head.grpc;
 
 import io.mainstay.access.api.AuthPort;
 import io.mainstay.common.MetricRegistry.Metric;
+import io.mainstay.common.setting.SettingValues;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
+import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.base.PortAuthenticator;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.registry.api.ServiceRegistry;
@@ -19,14 +21,30 @@ import java.util.List;
 /// Plugs the service registry's gRPC streaming protocol into the node.
 public final class GrpcHeadFactory implements HeadFactory {
 
-    private static final HeadPort PORT = new HeadPort("grpc", 8701, "the streaming client");
+    private static final HeadPort PORT =
+            new HeadPort("grpc", 8701, "the streaming client", Encryption.WITH_CERTIFICATE);
+
+    /// Serves TLS while `tls.allow-plaintext` keeps the main port in plaintext.
+    private static final HeadPort TLS =
+            new HeadPort(
+                    "grpc-tls",
+                    8702,
+                    "the streaming client over TLS, for a migration",
+                    Encryption.ALWAYS,
+                    false);
 
     /// Maximum streaming clients per node, including those in their grace period.
     private static final int MAX_SESSIONS = 50_000;
 
     @Override
     public List<HeadPort> ports() {
-        return List.of(PORT);
+        return List.of(PORT, TLS);
+    }
+
+    /// The second port is disabled whenever the main port is.
+    @Override
+    public boolean isEnabled(SettingValues values) {
+        return PORT.isEnabled(values);
     }
 
     @Override
@@ -39,7 +57,7 @@ public final class GrpcHeadFactory implements HeadFactory {
                         services.get(RegistryService.class)::evict,
                         context.platform().clock(),
                         MAX_SESSIONS);
-        TlsKeyFiles tls = context.tls();
+        TlsKeyFiles tls = PORT.acceptsPlaintext(context.settings()) ? null : context.tls();
         GrpcHead head =
                 GrpcHead.start(
                         new GrpcHeadConfig(
@@ -54,6 +72,9 @@ public final class GrpcHeadFactory implements HeadFactory {
                         services.get(PushEngine.class),
                         PortAuthenticator.of(context, AuthPort.GRPC),
                         context.platform());
+        if (TLS.isEnabled(context.settings())) {
+            head.listen(TLS.id(), context.host(), TLS.port(context.settings()), context.tls());
+        }
         context.meters()
                 .gauge(
                         Metric.of("mainstay.push.streams", "Open gRPC registry streams"),

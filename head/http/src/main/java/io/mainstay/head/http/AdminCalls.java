@@ -51,7 +51,6 @@ final class AdminCalls implements Handler<HttpServerRequest> {
     private final HostHeaderCheck hosts;
     private final ConsoleSessionStore sessions;
     private final RouteTable<AdminRoute> routes;
-    private final boolean tls;
 
     AdminCalls(
             AdminContext context,
@@ -68,9 +67,7 @@ final class AdminCalls implements Handler<HttpServerRequest> {
                                 authenticator, () -> ports.requiresAuth(AuthPort.HTTP), true),
                         AdminCalls::challenge);
         this.hosts = HostHeaderCheck.of(web.host(), context.loopback());
-        this.sessions =
-                new ConsoleSessionStore(access, context.clock(), web.isTls(), context.publicUrl());
-        this.tls = web.isTls();
+        this.sessions = new ConsoleSessionStore(access, context.clock(), context.publicUrl());
         List<AdminRoute> all = new ArrayList<>(AdminModules.routes(context));
         all.addAll(new ConsoleSessionCalls(access, sessions, context.publicUrl() != null).routes());
         this.routes = new RouteTable<>(all);
@@ -239,7 +236,8 @@ final class AdminCalls implements Handler<HttpServerRequest> {
         if (origin != null) {
             PublicUrl publicUrl = context.publicUrl();
             return !(publicUrl != null && origin.equals(publicUrl.origin()))
-                    && !origin.equals((tls ? "https://" : "http://") + request.getHeader("Host"));
+                    && !origin.equals(
+                            (request.isSSL() ? "https://" : "http://") + request.getHeader("Host"));
         }
         String site = request.getHeader("Sec-Fetch-Site");
         boolean sameOrigin = site == null || site.equals("same-origin") || site.equals("none");

@@ -27,20 +27,16 @@ final class ConsoleSessionStore {
 
     private final AccessControl access;
     private final Clock clock;
-    private final boolean tls;
     private final @Nullable PublicUrl publicUrl;
     private final Map<String, Session> sessions = new LinkedHashMap<>();
 
     private record Session(UserInfo user, long openedNanos) {}
 
-    /// @param tls whether this port uses TLS
     /// @param publicUrl the URL of a reverse proxy, which may terminate TLS instead
-    ConsoleSessionStore(
-            AccessControl access, Clock clock, boolean tls, @Nullable PublicUrl publicUrl) {
+    ConsoleSessionStore(AccessControl access, Clock clock, @Nullable PublicUrl publicUrl) {
         this.publicUrl = publicUrl;
         this.access = access;
         this.clock = clock;
-        this.tls = tls;
     }
 
     /// Returns the user identified by the request's cookie, or `null`.
@@ -96,7 +92,8 @@ final class ConsoleSessionStore {
     /// Browsers send a Secure cookie only over TLS, which a client that bypasses the proxy does not
     /// have.
     private boolean isSecure(HttpServerRequest request) {
-        return tls || (publicUrl != null && publicUrl.isTls() && publicUrl.isOriginOf(request));
+        return request.isSSL()
+                || (publicUrl != null && publicUrl.isTls() && publicUrl.isOriginOf(request));
     }
 
     private Cookie cookie(HttpServerRequest request, String value) {

@@ -10,6 +10,7 @@ import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
+import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.web.PublicUrl;
 import io.mainstay.head.web.WebServerConfig;
@@ -26,7 +27,11 @@ public final class HttpHeadFactory implements HeadFactory {
     private static final String PUBLIC_URL = "http.public-url";
 
     private static final HeadPort PORT =
-            new HeadPort("http", 8700, "admin API, console, metrics, health");
+            new HeadPort(
+                    "http",
+                    8700,
+                    "admin API, console, metrics, health",
+                    Encryption.WITH_CERTIFICATE);
 
     @Override
     public List<HeadPort> ports() {

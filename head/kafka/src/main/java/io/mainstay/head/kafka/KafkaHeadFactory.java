@@ -8,27 +8,32 @@ import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
+import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.base.TlsKeyFiles;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /// Declares the Kafka ports and settings, and starts [KafkaHead].
 public final class KafkaHeadFactory implements HeadFactory {
 
     static final HeadPort PLAIN = new HeadPort("kafka", 9092, "Kafka protocol");
-    static final HeadPort TLS = new HeadPort("kafka-tls", 9093, "Kafka protocol over TLS", true);
+    static final HeadPort TLS =
+            new HeadPort("kafka-tls", 9093, "Kafka protocol over TLS", Encryption.ALWAYS);
 
     @Override
     public List<HeadPort> ports() {
         return List.of(PLAIN, TLS);
     }
 
-    /// The default TLS port is enabled only together with the default plaintext port.
+    /// `kafka.enabled` applies to both default ports.
     @Override
     public boolean isEnabled(SettingValues values) {
-        return PLAIN.isEnabled(values) || hasNamedListeners(values);
+        return (values.isOn("kafka.enabled") && HeadFactory.super.isEnabled(values))
+                || hasNamedListeners(values);
     }
 
     @Override
@@ -77,11 +82,26 @@ public final class KafkaHeadFactory implements HeadFactory {
 
     @Override
     public List<SettingViolation> check(SettingValues values) {
+        return listenerSettings(values).problems();
+    }
+
+    @Override
+    public Map<String, Integer> plaintextPorts(SettingValues values) {
+        Map<String, Integer> plaintext = new LinkedHashMap<>();
+        for (KafkaListenerConfig listener : listenerSettings(values).listeners()) {
+            if (listener.tls() == null) {
+                plaintext.put(listener.id(), listener.port());
+            }
+        }
+        return plaintext;
+    }
+
+    private static ListenerSettings listenerSettings(SettingValues values) {
         TlsKeyFiles nodeKeys =
                 values.path("tls.certificate")
                         .map(file -> new TlsKeyFiles(file, values.path("tls.key").orElse(file)))
                         .orElse(null);
-        return new ListenerSettings(values, values.text("bind"), nodeKeys).problems();
+        return new ListenerSettings(values, values.text("bind"), nodeKeys);
     }
 
     /// A node with named listeners never starts without them.

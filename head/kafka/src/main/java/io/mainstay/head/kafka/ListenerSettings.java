@@ -9,6 +9,7 @@ import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.TlsKeyFiles;
+import io.mainstay.head.base.TlsSettings;
 import io.mainstay.head.kafka.KafkaListenerConfig.Authentication;
 
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -124,20 +125,21 @@ final class ListenerSettings {
         return found;
     }
 
-    /// The default TLS port is enabled only together with the default plaintext port.
+    /// `kafka.enabled` applies to both default ports.
     private void addDefault(HeadPort port, @Nullable TlsKeyFiles tls) {
         AdvertisedAddress address = advertised(port.id().toUpperCase(Locale.ROOT));
         String defaultHost = values.text(ADVERTISED_HOST);
         if (!defaultHost.isEmpty()
                 && AdvertisedAddress.parse(defaultHost) == null
-                && !port.tlsOnly()) {
+                && port.equals(PLAIN)) {
             reject(
                     ADVERTISED_HOST,
                     "has the invalid value '%s' (allowed: host, or host:port with a port from 1 to 65535)",
                     defaultHost);
         }
-        if (PLAIN.isEnabled(values)
-                && (!port.tlsOnly() || (tls != null && port.isEnabled(values)))) {
+        if (values.isOn("kafka.enabled")
+                && port.isEnabled(values)
+                && (port.equals(PLAIN) || tls != null)) {
             listeners.add(
                     new KafkaListenerConfig(
                             port.id(),
@@ -158,6 +160,12 @@ final class ListenerSettings {
         SecurityProtocol protocol = protocol(name);
         boolean encrypted =
                 protocol == SecurityProtocol.SSL || protocol == SecurityProtocol.SASL_SSL;
+        if (!encrypted && TlsSettings.isRequired(values)) {
+            reject(
+                    LISTENERS,
+                    "has the plaintext listener %s, but tls.required is true; remove it, or use SSL or SASL_SSL",
+                    name);
+        }
         TlsKeyFiles tls = encrypted ? tls(name) : null;
         int colon = address.lastIndexOf(':');
         String digits = address.substring(colon + 1);

@@ -6,6 +6,7 @@ import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.head.base.TlsKeyFiles;
+import io.mainstay.head.base.TlsSettings;
 import io.mainstay.head.kafka.KafkaListenerConfig.Authentication;
 
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,7 @@ class ListenerSettingsTest {
         settings.addAll(KafkaHeadFactory.PLAIN.settings());
         settings.addAll(KafkaHeadFactory.TLS.settings());
         settings.add(Setting.of(Setting.Type.PATH, "tls.certificate", "", ""));
+        settings.add(TlsSettings.REQUIRED);
         Map<String, String> values = new HashMap<>();
         for (String one : given) {
             values.put(one.substring(0, one.indexOf('=')), one.substring(one.indexOf('=') + 1));

@@ -33,14 +33,12 @@ final class RabbitCalls implements Handler<HttpServerRequest> {
     private final HttpAuthGate gate;
     private final HostHeaderCheck hosts;
     private final RouteTable<ManagementRoute> routes = new RouteTable<>(allRoutes());
-    private final String scheme;
 
     RabbitCalls(ManagementServices services, Authenticator authenticator) {
         this.services = services;
         this.gate = new HttpAuthGate(new GuestAuthenticator(authenticator), RabbitCalls::challenge);
         this.hosts =
                 HostHeaderCheck.of(services.config().web().host(), services.config().loopback());
-        this.scheme = services.config().web().isTls() ? "https://" : "http://";
     }
 
     /// Returns all routes of the API.
@@ -168,6 +166,7 @@ final class RabbitCalls implements Handler<HttpServerRequest> {
     /// Browsers send the page's origin. Other tools send no Origin header.
     private boolean isCrossSite(HttpServerRequest request) {
         String origin = request.getHeader("Origin");
+        String scheme = request.isSSL() ? "https://" : "http://";
         return origin != null && !origin.equals(scheme + request.getHeader("Host"));
     }
 

@@ -7,6 +7,7 @@ import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
+import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.base.NodeStatus.Resources;
 import io.mainstay.head.base.TlsKeyFiles;
@@ -27,7 +28,8 @@ import java.util.Map;
 public final class RabbitHeadFactory implements HeadFactory {
 
     private static final HeadPort PORT =
-            new HeadPort("rabbitmq", 15672, "RabbitMQ's management API");
+            new HeadPort(
+                    "rabbitmq", 15672, "RabbitMQ's management API", Encryption.WITH_CERTIFICATE);
 
     /// The version reported to clients and tools, which adapt their behaviour to it. This is the
     /// last RabbitMQ release series with all classic features.

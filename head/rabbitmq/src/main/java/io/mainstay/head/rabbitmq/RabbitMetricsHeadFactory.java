@@ -4,6 +4,7 @@ import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
+import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.service.MessagingTotals;
@@ -17,7 +18,11 @@ import java.util.List;
 public final class RabbitMetricsHeadFactory implements HeadFactory {
 
     private static final HeadPort PORT =
-            new HeadPort("rabbitmq-metrics", 15692, "RabbitMQ-compatible Prometheus metrics");
+            new HeadPort(
+                    "rabbitmq-metrics",
+                    15692,
+                    "RabbitMQ-compatible Prometheus metrics",
+                    Encryption.WITH_CERTIFICATE);
 
     @Override
     public List<HeadPort> ports() {

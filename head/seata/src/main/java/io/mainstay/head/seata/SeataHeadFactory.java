@@ -9,6 +9,7 @@ import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
+import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.tcp.TcpLimits;
 import io.mainstay.head.tcp.TcpPort;
 import io.mainstay.head.tcp.TcpServer;
@@ -34,7 +35,11 @@ public final class SeataHeadFactory implements HeadFactory {
     static final String VERSION = "2.0.0";
 
     private static final HeadPort PORT =
-            new HeadPort("seata", 8091, "Seata protocol for distributed transactions");
+            new HeadPort(
+                    "seata",
+                    8091,
+                    "Seata protocol for distributed transactions",
+                    Encryption.OPTIONAL);
 
     /// Clients send a heartbeat every five seconds.
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);

@@ -2,6 +2,7 @@ package io.mainstay.head.tcp;
 
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadPort;
+import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.base.TlsKeyFiles;
 
 import org.jspecify.annotations.Nullable;
@@ -21,14 +22,16 @@ public record TcpPort(String id, String scheme, String host, int port, @Nullable
     /// @param clientCa PEM file with the CAs for client certificates, or `null` to request none
     /// @param clientCertRequired whether a client without a certificate is rejected
     /// @param protocols the ALPN protocols in order of preference; empty to disable ALPN
+    /// @param optional whether a client that does not start with a TLS handshake is served in plaintext
     public record Tls(
             TlsKeyFiles keys,
             @Nullable Path clientCa,
             boolean clientCertRequired,
-            List<String> protocols) {
+            List<String> protocols,
+            boolean optional) {
 
         public Tls(TlsKeyFiles keys, @Nullable Path clientCa, boolean clientCertRequired) {
-            this(keys, clientCa, clientCertRequired, List.of());
+            this(keys, clientCa, clientCertRequired, List.of(), false);
         }
     }
 
@@ -45,10 +48,11 @@ public record TcpPort(String id, String scheme, String host, int port, @Nullable
                                 tls.keys,
                                 tls.clientCa,
                                 tls.clientCertRequired,
-                                List.of(protocols)));
+                                List.of(protocols),
+                                tls.optional));
     }
 
-    /// Configures one of the node's ports, with TLS if it is [HeadPort#tlsOnly].
+    /// Configures one of the node's ports, with TLS as its [Encryption] says.
     public static TcpPort of(HeadContext context, HeadPort port, String scheme) {
         TlsKeyFiles keys = context.tls();
         return new TcpPort(
@@ -56,6 +60,13 @@ public record TcpPort(String id, String scheme, String host, int port, @Nullable
                 scheme,
                 context.host(),
                 port.port(context.settings()),
-                keys == null || !port.tlsOnly() ? null : new Tls(keys, null, false));
+                keys == null || port.encryption() == Encryption.NEVER
+                        ? null
+                        : new Tls(
+                                keys,
+                                null,
+                                false,
+                                List.of(),
+                                port.acceptsPlaintext(context.settings())));
     }
 }

@@ -2,6 +2,8 @@ package io.mainstay.head.tcp;
 
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.PortUnavailableException;
+import io.mainstay.head.base.TlsKeyMaterial;
+import io.mainstay.head.base.TlsKeyMaterial.InvalidFileException;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -27,6 +29,7 @@ import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SniHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -121,6 +124,9 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
     public Endpoint listen(TcpPort port, Supplier<C> connectionFactory)
             throws PortUnavailableException {
         SslContext tls = sslContext(port);
+        if (tls != null && port.tls() != null && port.tls().optional()) {
+            return bind(port, _ -> new OptionalSslHandler(tls), connectionFactory);
+        }
         return bind(port, tls == null ? null : tls::newHandler, connectionFactory);
     }
 
@@ -184,9 +190,8 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
             return null;
         }
         try {
-            SslContextBuilder builder =
-                    SslContextBuilder.forServer(
-                            tls.keys().certificate().toFile(), tls.keys().key().toFile());
+            TlsKeyMaterial keys = TlsKeyMaterial.read("certificate", "key", tls.keys());
+            SslContextBuilder builder = SslContextBuilder.forServer(keys.key(), keys.chain());
             if (tls.clientCa() != null) {
                 builder.trustManager(tls.clientCa().toFile())
                         .clientAuth(
@@ -198,7 +203,7 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
                 builder.applicationProtocolConfig(alpnConfig(tls.protocols()));
             }
             return builder.build();
-        } catch (SSLException | IllegalArgumentException unusable) {
+        } catch (SSLException | InvalidFileException | IllegalArgumentException unusable) {
             throw unavailable(port, unusable);
         }
     }

@@ -1,12 +1,20 @@
 package io.mainstay.head.web;
 
 import io.mainstay.head.base.PortUnavailableException;
+import io.mainstay.head.base.TlsKeyFiles;
+import io.mainstay.head.base.TlsKeyMaterial;
+import io.mainstay.head.base.TlsKeyMaterial.InvalidFileException;
 import io.mainstay.head.web.WebServerConfig.WebLimits;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.ssl.OptionalSslHandler;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
@@ -14,6 +22,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.impl.ConnectionBase;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +33,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+
+import javax.net.ssl.SSLException;
 
 /// An HTTP/1.1 listener that spreads its connections over the given event loops. A connection stays
 /// on one loop for its lifetime.
@@ -58,6 +69,7 @@ public final class WebServer implements AutoCloseable {
             Vertx vertx, int loops, WebServerConfig config, Handler<HttpServerRequest> handler)
             throws PortUnavailableException {
         Handler<HttpServerRequest> safeHandler = request -> handleSafely(request, handler);
+        SslContext optionalTls = optionalTls(config);
         // Loops share a listener by its port number, so only a single loop can let the operating
         // system pick the port.
         boolean pickFreePort = config.port() == 0 && loops > 1;
@@ -71,6 +83,7 @@ public final class WebServer implements AutoCloseable {
                                         () ->
                                                 new Listener(
                                                         options,
+                                                        optionalTls,
                                                         config.limits().headerTimeout(),
                                                         safeHandler,
                                                         boundPort),
@@ -135,7 +148,8 @@ public final class WebServer implements AutoCloseable {
         }
     }
 
-    private static HttpServerOptions options(WebServerConfig config, int port) {
+    private static HttpServerOptions options(WebServerConfig config, int port)
+            throws PortUnavailableException {
         WebLimits limits = config.limits();
         HttpServerOptions options =
                 new HttpServerOptions()
@@ -154,15 +168,44 @@ public final class WebServer implements AutoCloseable {
                         .setPerMessageWebSocketCompressionSupported(false)
                         .setPerFrameWebSocketCompressionSupported(false)
                         .setHttp2ClearTextEnabled(false);
-        if (config.certificate() != null && config.key() != null) {
-            options.setSsl(true)
-                    .setUseAlpn(false)
-                    .setKeyCertOptions(
-                            new PemKeyCertOptions()
-                                    .setCertPath(config.certificate().toString())
-                                    .setKeyPath(config.key().toString()));
+        TlsKeyFiles files = keyFiles(config);
+        if (files != null && !config.tlsOptional()) {
+            try {
+                options.setSsl(true).setUseAlpn(false).setKeyCertOptions(keyCertOptions(files));
+            } catch (InvalidFileException unusable) {
+                throw unavailable(config, unusable);
+            }
         }
         return options;
+    }
+
+    /// Returns a certificate and its key in a form that Vert.x reads, whatever the key's format.
+    public static PemKeyCertOptions keyCertOptions(TlsKeyFiles files) throws InvalidFileException {
+        return new PemKeyCertOptions()
+                .setCertPath(files.certificate().toString())
+                .setKeyValue(
+                        Buffer.buffer(TlsKeyMaterial.read("certificate", "key", files).keyAsPem()));
+    }
+
+    private static @Nullable TlsKeyFiles keyFiles(WebServerConfig config) {
+        return config.certificate() == null || config.key() == null
+                ? null
+                : new TlsKeyFiles(config.certificate(), config.key());
+    }
+
+    /// Returns the TLS context of a port that also accepts plaintext, which Vert.x does not offer.
+    private static @Nullable SslContext optionalTls(WebServerConfig config)
+            throws PortUnavailableException {
+        TlsKeyFiles files = keyFiles(config);
+        if (files == null || !config.tlsOptional()) {
+            return null;
+        }
+        try {
+            TlsKeyMaterial keys = TlsKeyMaterial.read("certificate", "key", files);
+            return SslContextBuilder.forServer(keys.key(), keys.chain()).build();
+        } catch (InvalidFileException | SSLException unusable) {
+            throw unavailable(config, unusable);
+        }
     }
 
     private static void handleSafely(
@@ -201,16 +244,19 @@ public final class WebServer implements AutoCloseable {
     /// The part of the listener that runs on one event loop.
     private static final class Listener extends AbstractVerticle {
         private final HttpServerOptions options;
+        private final @Nullable SslContext optionalTls;
         private final Duration headerTimeout;
         private final Handler<HttpServerRequest> handler;
         private final AtomicInteger boundPort;
 
         Listener(
                 HttpServerOptions options,
+                @Nullable SslContext optionalTls,
                 Duration headerTimeout,
                 Handler<HttpServerRequest> handler,
                 AtomicInteger boundPort) {
             this.options = options;
+            this.optionalTls = optionalTls;
             this.headerTimeout = headerTimeout;
             this.handler = handler;
             this.boundPort = boundPort;
@@ -220,7 +266,7 @@ public final class WebServer implements AutoCloseable {
         public void start(Promise<Void> started) {
             HttpServer server =
                     vertx.createHttpServer(options)
-                            .connectionHandler(this::installHeaderTimeout)
+                            .connectionHandler(this::onConnected)
                             .invalidRequestHandler(WebServer::onInvalidRequest)
                             .requestHandler(handler);
             server.listen()
@@ -229,10 +275,14 @@ public final class WebServer implements AutoCloseable {
                     .onComplete(started);
         }
 
-        private void installHeaderTimeout(HttpConnection connection) {
-            RequestHeaderTimeout.install(
-                    ((ConnectionBase) connection).channelHandlerContext().pipeline(),
-                    headerTimeout);
+        /// Runs before the connection's first byte is read.
+        private void onConnected(HttpConnection connection) {
+            ChannelPipeline pipeline =
+                    ((ConnectionBase) connection).channelHandlerContext().pipeline();
+            RequestHeaderTimeout.install(pipeline, headerTimeout);
+            if (optionalTls != null) {
+                pipeline.addFirst(new OptionalSslHandler(optionalTls));
+            }
         }
     }
 }

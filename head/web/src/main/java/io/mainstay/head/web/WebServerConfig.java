@@ -19,7 +19,8 @@ import java.time.Duration;
 /// @param port 0 to 65535; 0 picks a free port
 /// @param certificate PEM file with the certificate chain; set both this and `key` for TLS, or
 ///     neither
-/// @param key PEM file with the private key (PKCS #8)
+/// @param key PEM file with the private key
+/// @param tlsOptional whether a TLS port also serves clients that do not start with a TLS handshake
 /// @param limits see [WebLimits]
 public record WebServerConfig(
         String head,
@@ -27,6 +28,7 @@ public record WebServerConfig(
         int port,
         @Nullable Path certificate,
         @Nullable Path key,
+        boolean tlsOptional,
         WebLimits limits) {
 
     /// The node-wide body limit, for heads whose requests are small.
@@ -61,6 +63,7 @@ public record WebServerConfig(
                 port.port(context.settings()),
                 tls == null ? null : tls.certificate(),
                 tls == null ? null : tls.key(),
+                port.acceptsPlaintext(context.settings()),
                 WebLimits.defaults().withBodyBytes(bodyBytes));
     }
 
@@ -73,7 +76,7 @@ public record WebServerConfig(
 
     /// Returns a configuration without TLS and with the default limits.
     public static WebServerConfig plain(String head, String host, int port) {
-        return new WebServerConfig(head, host, port, null, null, WebLimits.defaults());
+        return new WebServerConfig(head, host, port, null, null, false, WebLimits.defaults());
     }
 
     public boolean isTls() {

@@ -187,6 +187,7 @@ class WebServerTest {
                         0,
                         null,
                         null,
+                        false,
                         usual.limits().withHeaderTimeout(Duration.ofSeconds(5)));
         try (WebServer server =
                         WebServer.start(

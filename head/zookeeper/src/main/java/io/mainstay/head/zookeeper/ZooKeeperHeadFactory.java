@@ -15,7 +15,9 @@ import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
+import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.base.PortAuthenticator;
+import io.mainstay.head.base.TlsSettings;
 import io.mainstay.head.base.ZooKeeperAdminCommands;
 import io.mainstay.head.tcp.TcpLimits;
 import io.mainstay.head.tcp.TcpPort;
@@ -37,7 +39,11 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
     private static final HeadPort PLAIN =
             new HeadPort("zookeeper", 2181, "ZooKeeper's client protocol");
     private static final HeadPort TLS =
-            new HeadPort("zookeeper-tls", 2281, "ZooKeeper's client protocol over TLS", true);
+            new HeadPort(
+                    "zookeeper-tls",
+                    2281,
+                    "ZooKeeper's client protocol over TLS",
+                    Encryption.ALWAYS);
 
     /// The interval between checks for membership changes and partitions.
     private static final Duration TICK_INTERVAL = Duration.ofSeconds(1);
@@ -133,7 +139,36 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
                 problems.add(new SettingViolation(key, key + " " + invalid.getMessage()));
             }
         }
+        if (problems.isEmpty()
+                && TlsSettings.isRequired(values)
+                && treePorts(values, TREE_PORTS).size()
+                        > treePorts(values, TLS_TREE_PORTS).size()) {
+            problems.add(
+                    new SettingViolation(
+                            TREE_PORTS,
+                            "tls.required closes zookeeper.tree-ports: give each tree a port in zookeeper-tls.tree-ports"));
+        }
         return problems;
+    }
+
+    @Override
+    public Map<String, Integer> plaintextPorts(SettingValues values) {
+        Map<String, Integer> plaintext =
+                new LinkedHashMap<>(HeadFactory.super.plaintextPorts(values));
+        int tree = CoordinationTrees.DEFAULT_TREE;
+        for (int port : plaintextTreePorts(values)) {
+            tree++;
+            plaintext.put(treePortId(PLAIN.id(), tree), port);
+        }
+        return plaintext;
+    }
+
+    private static List<Integer> plaintextTreePorts(SettingValues values) {
+        return TlsSettings.isRequired(values) ? List.of() : treePorts(values, TREE_PORTS);
+    }
+
+    private static String treePortId(String baseId, int tree) {
+        return baseId + "-tree-" + tree;
     }
 
     private static List<Integer> treePorts(SettingValues values, String key) {
@@ -186,7 +221,7 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
                     endpoints.add(listen(server, port(context, port), base));
                 }
             }
-            List<Integer> plain = treePorts(values, TREE_PORTS);
+            List<Integer> plain = plaintextTreePorts(values);
             List<Integer> secure =
                     TLS.isEnabled(values) ? treePorts(values, TLS_TREE_PORTS) : List.of();
             for (int i = 0; i < Math.max(plain.size(), secure.size()); i++) {
@@ -236,7 +271,7 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
     /// Returns a copy of the port with another port number, for another tree.
     private static TcpPort portForTree(TcpPort base, int tree, int port) {
         return new TcpPort(
-                base.id() + "-tree-" + tree, base.scheme(), base.host(), port, base.tls());
+                treePortId(base.id(), tree), base.scheme(), base.host(), port, base.tls());
     }
 
     private static ZooKeeperHead createHead(

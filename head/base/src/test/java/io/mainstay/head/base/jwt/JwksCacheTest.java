@@ -212,7 +212,9 @@ class JwksCacheTest {
     @Test
     void unsignedSymmetricAndMalformedTokensAreRejected() throws Exception {
         byte[] secret = RSA.getPublic().getEncoded();
-        publish(rsaKey(RSA, "k"), "{\"kty\":\"oct\",\"kid\":\"k\",\"k\":\"" + base64(secret) + "\"}");
+        publish(
+                rsaKey(RSA, "k"),
+                "{\"kty\":\"oct\",\"kid\":\"k\",\"k\":\"" + base64(secret) + "\"}");
         Mac mac = Mac.getInstance("HmacSHA256");
         mac.init(new SecretKeySpec(secret, "HmacSHA256"));
         String hs256 = unsigned("HS256", "k", CLAIMS);

@@ -69,7 +69,12 @@ public final class PortAccess {
     }
 
     private List<String> listeningHeadsClosedByUsers() {
-        return HEADS_CLOSED_BY_USERS.stream().filter(node.addresses()::containsKey).toList();
+        return HEADS_CLOSED_BY_USERS.stream()
+                .filter(
+                        head ->
+                                node.addresses().containsKey(head)
+                                        || node.addresses().containsKey(head + "-tls"))
+                .toList();
     }
 
     /// Returns the open ports that creating a non-CLIENT user would close, for the response to that

@@ -1,0 +1,53 @@
+package io.mainstay.head.base;
+
+import io.mainstay.common.setting.Setting;
+import io.mainstay.common.setting.Setting.Type;
+import io.mainstay.common.setting.SettingValues;
+import io.mainstay.common.setting.SettingViolation;
+
+import java.util.List;
+
+/// The settings that decide whether client ports accept plaintext. [HeadPort.Encryption] gives
+/// their effect on each kind of port.
+public final class TlsSettings {
+
+    public static final Setting REQUIRED =
+            Setting.of(
+                    Type.SWITCH,
+                    "tls.required",
+                    "false",
+                    "Requires TLS from all clients: closes the plaintext ports of AMQP, Kafka, ZooKeeper and the gateway, and Seata's port accepts only TLS.");
+
+    public static final Setting ALLOW_PLAINTEXT =
+            Setting.of(
+                    Type.SWITCH,
+                    "tls.allow-plaintext",
+                    "false",
+                    "For a migration to TLS: the HTTP ports accept both plaintext and TLS, and the ports grpc and dtm-grpc stay in plaintext.");
+
+    private TlsSettings() {}
+
+    public static boolean hasCertificate(SettingValues values) {
+        return values.path("tls.certificate").isPresent();
+    }
+
+    public static boolean isRequired(SettingValues values) {
+        return values.isOn(REQUIRED.key());
+    }
+
+    public static List<SettingViolation> check(SettingValues values) {
+        if (isRequired(values) && !hasCertificate(values)) {
+            return List.of(
+                    new SettingViolation(
+                            REQUIRED.key(),
+                            "tls.required is true, but TLS is off: set tls.certificate and tls.key"));
+        }
+        if (isRequired(values) && values.isOn(ALLOW_PLAINTEXT.key())) {
+            return List.of(
+                    new SettingViolation(
+                            ALLOW_PLAINTEXT.key(),
+                            "tls.allow-plaintext and tls.required are both true; turn one off"));
+        }
+        return List.of();
+    }
+}
