@@ -2,6 +2,7 @@
 /// tests.
 ///
 /// Nothing here uses the real clock, real files or unseeded randomness. Start with [SimDisk].
+/// [Fuzzer] tests parsers with seeded inputs.
 @NullMarked
 package io.mainstay.platform.sim;
 

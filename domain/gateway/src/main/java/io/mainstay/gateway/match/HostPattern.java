@@ -32,8 +32,9 @@ public final class HostPattern {
 
     public static HostPattern of(String text) throws BadClauseException {
         List<Label> labels = new ArrayList<>();
+        String subject = "the regular expression in " + text;
         for (String label : splitPattern(text)) {
-            labels.add(label.equals("**") ? ANY_LABELS : label(text, label));
+            labels.add(label.equals("**") ? ANY_LABELS : label(text, subject, label));
         }
         if (labels.isEmpty()) {
             throw new BadClauseException("the host pattern '" + text + "' contains no name");
@@ -65,7 +66,8 @@ public final class HostPattern {
         return labels;
     }
 
-    private static Label label(String text, String label) throws BadClauseException {
+    /// @param subject for error messages; built once, because it is as long as the whole pattern
+    private static Label label(String text, String subject, String label) throws BadClauseException {
         StringBuilder expression = new StringBuilder();
         List<String> names = new ArrayList<>();
         int at = 0;
@@ -92,7 +94,7 @@ public final class HostPattern {
             at++;
         }
         Pattern pattern =
-                ClauseArguments.pattern("the regular expression in " + text, "(?i)" + expression);
+                ClauseArguments.pattern(subject, "(?i)" + expression);
         if (pattern.matcher("").groupCount() != names.size()) {
             throw new BadClauseException(
                     "the host pattern '"

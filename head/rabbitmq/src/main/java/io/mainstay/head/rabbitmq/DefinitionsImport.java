@@ -120,9 +120,20 @@ final class DefinitionsImport {
             RabbitJsonBody body,
             @Nullable String targetVhost)
             throws ManagementApiException {
+        return parse(services, caller, loop, body, targetVhost).run();
+    }
+
+    /// Parses the file, and changes nothing yet.
+    static DefinitionsImport parse(
+            ManagementServices services,
+            ManagementUser caller,
+            Executor loop,
+            RabbitJsonBody body,
+            @Nullable String targetVhost)
+            throws ManagementApiException {
         DefinitionsImport work = new DefinitionsImport(services, caller, loop, targetVhost);
         work.parse(body);
-        return work.run();
+        return work;
     }
 
     private interface ItemParser {

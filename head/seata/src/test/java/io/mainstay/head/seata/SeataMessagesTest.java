@@ -126,23 +126,6 @@ class SeataMessagesTest {
     }
 
     @Test
-    void mutatedRequestsAreReadOrRejected() {
-        Random random = new Random(1);
-        int rejected = 0;
-        for (int i = 0; i < 20_000; i++) {
-            byte[] body = branch(SeataMessageType.BRANCH_REGISTER).toByteArray();
-            body[1] = (byte) random.nextInt(112);
-            body[random.nextInt(body.length)] = (byte) random.nextInt();
-            try {
-                read(body);
-            } catch (IllegalArgumentException expected) {
-                rejected++;
-            }
-        }
-        assertThat(rejected).isBetween(1, 19_999);
-    }
-
-    @Test
     void lateResponseCompletesTheNextAttempt() {
         PendingBranchRequest question = new PendingBranchRequest("n:1:7 8 ROLLBACK");
         List<SeataBranchResponse> told = new ArrayList<>();

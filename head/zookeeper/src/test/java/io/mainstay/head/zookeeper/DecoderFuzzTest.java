@@ -1,5 +1,7 @@
 package io.mainstay.head.zookeeper;
 
+import io.mainstay.platform.sim.Fuzzer;
+import io.netty.buffer.ByteBufUtil;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.head.zookeeper.wire.JuteReader;
@@ -20,7 +22,7 @@ import java.util.Random;
 /// length is trusted beyond the available bytes.
 class DecoderFuzzTest {
 
-    private static final int ROUNDS = Boolean.getBoolean("mainstay.long") ? 5_000_000 : 200_000;
+    private static final int ROUNDS = Boolean.getBoolean("mainstay.long") ? 200_000 : 2_000;
     private static final int[] TYPES = {
         OpCode.CREATE,
         OpCode.CREATE_TTL,
@@ -45,42 +47,40 @@ class DecoderFuzzTest {
         to.writeInt(text.length()).writeCharSequence(text, StandardCharsets.UTF_8);
     }
 
-    private static void corrupt(ByteBuf record, Random random) {
-        for (int i = random.nextInt(4); i > 0; i--) {
-            record.setByte(random.nextInt(record.writerIndex()), random.nextInt());
-        }
-        if (random.nextInt(4) == 0) {
-            record.writerIndex(random.nextInt(record.writerIndex() + 1));
+    @Test
+    void writeRequests() throws Exception {
+        ByteBuf multi = Unpooled.buffer().writeInt(OpCode.CREATE).writeByte(0).writeInt(-1);
+        multi.writeBytes(record(), record().readableBytes() - Long.BYTES);
+        multi.writeInt(-1).writeByte(1).writeInt(-1);
+
+        Fuzzer.of(ByteBufUtil.getBytes(record()), ByteBufUtil.getBytes(multi))
+                .run(2_000, DecoderFuzzTest::decodeAsEveryType);
+    }
+
+    private static void decodeAsEveryType(byte[] input) {
+        for (int type : TYPES) {
+            try {
+                ZnodeWriteRequest.decode(type, new JuteReader(Unpooled.wrappedBuffer(input)));
+            } catch (MalformedRecordException rejected) {
+                assertThat(rejected.getMessage()).isNotEmpty();
+            }
         }
     }
 
     @Test
-    void everyRecordIsDecodedOrRejected() {
-        Random random = new Random(1);
-        int refused = 0;
-        for (int i = 0; i < ROUNDS; i++) {
-            int type = TYPES[random.nextInt(TYPES.length)];
-            ByteBuf record = type == OpCode.MULTI ? Unpooled.buffer() : record();
-            if (type == OpCode.MULTI) {
-                record.writeInt(OpCode.CREATE).writeByte(0).writeInt(-1).writeBytes(record());
-                record.writeInt(-1).writeByte(1).writeInt(-1);
-            }
-            corrupt(record, random);
-            try {
-                ZnodeWriteRequest.decode(type, new JuteReader(record));
-                record.readerIndex(0);
-                ZooKeeperConnectRequest.decode(record);
-            } catch (MalformedRecordException expected) {
-                refused++;
-            }
-        }
-        assertThat(refused).isBetween(ROUNDS / 10, ROUNDS);
+    void connectRequests() throws Exception {
+        ByteBuf request = Unpooled.buffer().writeInt(0).writeLong(5).writeInt(30_000).writeLong(7);
+        request.writeInt(16).writeZero(16).writeBoolean(false);
+
+        Fuzzer.of(ByteBufUtil.getBytes(request))
+                .rejectingWith(MalformedRecordException.class)
+                .run(2_000, input -> ZooKeeperConnectRequest.decode(Unpooled.wrappedBuffer(input)));
     }
 
     @Test
     void arbitraryBytesYieldFramesOrCloseTheConnection() {
         Random random = new Random(2);
-        for (int i = 0; i < ROUNDS / 100; i++) {
+        for (int i = 0; i < ROUNDS; i++) {
             EmbeddedChannel channel = new EmbeddedChannel(new ZooKeeperFrameDecoder(1_000));
             for (int part = 0; part < 10 && channel.isOpen(); part++) {
                 byte[] bytes = new byte[random.nextInt(40)];

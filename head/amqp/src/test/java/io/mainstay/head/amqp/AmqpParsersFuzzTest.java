@@ -1,0 +1,43 @@
+package io.mainstay.head.amqp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mainstay.platform.sim.Fuzzer;
+import org.junit.jupiter.api.Test;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import io.mainstay.messaging.message.FieldTableCodec;
+import io.mainstay.messaging.message.FieldTable;
+import io.mainstay.messaging.message.FieldTableException;
+import java.util.Arrays;
+
+class AmqpParsersFuzzTest {
+
+    @Test
+    void framesAfterTheHandshake() throws Exception {
+        // A leading zero makes the target send the bytes unchanged.
+        byte[][] sessions =
+                Arrays.stream(AmqpFrameCorpus.frames())
+                        .map(frame -> ByteBuffer.allocate(1 + frame.length).put(1, frame).array())
+                        .toArray(byte[][]::new);
+
+        Fuzzer.of(sessions).run(300, AmqpFuzz::fuzzerTestOneInput);
+    }
+
+    @Test
+    void fieldTables() throws Exception {
+        FieldTable inner = FieldTable.EMPTY.with("n", 7L);
+        FieldTable table =
+                FieldTable.EMPTY
+                        .with("text", "value")
+                        .with("table", inner)
+                        .with("list", List.of(1, true, 1.5, inner, List.of("a")));
+
+        Fuzzer.of(FieldTableCodec.encode(table))
+                .rejectingWith(FieldTableException.class)
+                .run(3_000, input -> FieldTableCodec.decode(ByteBuffer.wrap(input)));
+    }
+}
