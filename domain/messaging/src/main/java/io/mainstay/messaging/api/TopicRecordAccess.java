@@ -69,7 +69,24 @@ public interface TopicRecordAccess {
             long timeMs,
             byte @Nullable [] key,
             byte @Nullable [] value,
-            List<Header> headers) {}
+            List<Header> headers) {
+
+        /// The heap that a record, and each of its headers, needs beyond its bytes.
+        public static final int OVERHEAD_BYTES = 96;
+
+        /// Estimates the heap that the record uses.
+        public long heapBytes() {
+            long bytes = (long) OVERHEAD_BYTES + length(key) + length(value);
+            for (Header header : headers) {
+                bytes += (long) OVERHEAD_BYTES + header.name().length() + length(header.value());
+            }
+            return bytes;
+        }
+
+        private static int length(byte @Nullable [] field) {
+            return field == null ? 0 : field.length;
+        }
+    }
 
     record Header(String name, byte @Nullable [] value) {}
 

@@ -30,7 +30,11 @@ final class TopicStreamConsumer implements QueueConsumer {
 
     private static final int FETCH_BYTES = 256 << 10;
 
+    /// The read-ahead that a consumer keeps when the [ReadAheadBudget] is exhausted.
+    private static final int MIN_READ_AHEAD_BYTES = 16 << 10;
+
     private final TopicRecordAccess topics;
+    private final ReadAheadBudget budget;
     private final TopicBackedStream source;
     private final int partition;
     private final ConsumerSpec spec;
@@ -47,6 +51,13 @@ final class TopicStreamConsumer implements QueueConsumer {
     private volatile long deliveryOffset = -1;
     private boolean reading;
 
+    /// The bytes reserved for [#readAhead]; 0 until its first record has had to wait.
+    private long reservedBytes;
+
+    /// Whether records of the last read were dropped. They are read again only when they can be
+    /// delivered.
+    private boolean dropped;
+
     /// Guards against reentry: the listener may settle a message while it is being delivered.
     private boolean delivering;
 
@@ -54,11 +65,13 @@ final class TopicStreamConsumer implements QueueConsumer {
 
     TopicStreamConsumer(
             TopicRecordAccess topics,
+            ReadAheadBudget budget,
             TopicBackedStream source,
             ConsumerSpec spec,
             DeliveryListener listener,
             Executor executor) {
         this.topics = topics;
+        this.budget = budget;
         this.source = source;
         this.partition = Math.max(0, source.partition());
         this.spec = spec;
@@ -170,7 +183,40 @@ final class TopicStreamConsumer implements QueueConsumer {
             listener.onDeliveryBatchEnd();
         }
         delivering = false;
-        readNextBatch();
+        if (readAhead.isEmpty()) {
+            releaseBudget();
+            readNextBatch();
+        } else if (reservedBytes == 0 && !dropped) {
+            reserveOrDrop();
+        }
+    }
+
+    /// Keeps the waiting records if the budget has room for them. A small read may decompress to
+    /// megabytes, and there may be thousands of slow consumers.
+    private void reserveOrDrop() {
+        long bytes = readAhead.stream().mapToLong(Entry::heapBytes).sum();
+        if (budget.tryReserve(bytes)) {
+            reservedBytes = bytes;
+            return;
+        }
+        dropped = true;
+        while (bytes > MIN_READ_AHEAD_BYTES) {
+            Entry last = readAhead.removeLast();
+            bytes -= last.heapBytes();
+            fetchOffset = last.offset();
+        }
+    }
+
+    private void releaseBudget() {
+        if (reservedBytes > 0) {
+            budget.release(reservedBytes);
+            reservedBytes = 0;
+        }
+    }
+
+    private boolean canDeliver() {
+        DeliveryWindow window = spec.window();
+        return hasPrefetchCapacity() && (window == null || window.hasCapacity());
     }
 
     private boolean hasPrefetchCapacity() {
@@ -178,7 +224,7 @@ final class TopicStreamConsumer implements QueueConsumer {
     }
 
     private void readNextBatch() {
-        if (closed || reading || !readAhead.isEmpty()) {
+        if (closed || reading || (dropped && !canDeliver())) {
             return;
         }
         Offsets current = topics.offsets(source.topic(), partition);
@@ -208,6 +254,7 @@ final class TopicStreamConsumer implements QueueConsumer {
             cancelByServer(result.error());
             return;
         }
+        dropped = false;
         readAhead.addAll(result.records());
         fetchOffset = result.nextOffset();
         deliverAndRead();
@@ -269,6 +316,7 @@ final class TopicStreamConsumer implements QueueConsumer {
     void close() {
         closed = true;
         readAhead.clear();
+        releaseBudget();
         AutoCloseable handle = watch;
         watch = null;
         if (handle != null) {

@@ -17,7 +17,12 @@ import java.util.function.Supplier;
 /// Provides topic-backed streams to all sessions of the node. Thread-safe.
 public final class TopicStreamService {
 
+    /// The read-ahead of all consumers may use this fraction (1/n) of the heap.
+    private static final int READ_AHEAD_HEAP_DIVISOR = 8;
+
     private final Clock clock;
+    private final ReadAheadBudget readAheadBudget =
+            new ReadAheadBudget(Runtime.getRuntime().maxMemory() / READ_AHEAD_HEAP_DIVISOR);
     private volatile Supplier<@Nullable TopicRecordAccess> records = () -> null;
 
     public TopicStreamService(Clock clock) {
@@ -37,6 +42,10 @@ public final class TopicStreamService {
 
     @Nullable TopicRecordAccess records() {
         return records.get();
+    }
+
+    ReadAheadBudget readAheadBudget() {
+        return readAheadBudget;
     }
 
     long nowMs() {

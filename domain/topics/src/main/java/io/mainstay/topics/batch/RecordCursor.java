@@ -41,6 +41,7 @@ public final class RecordCursor implements Closeable {
     private final ByteBuffer records;
     private final @Nullable InputStream decompressed;
     private final int maxRecordBytes;
+    private final long maxBatchBytes;
     private final long baseTimestamp;
 
     /// Indexes in the window.
@@ -59,6 +60,12 @@ public final class RecordCursor implements Closeable {
     /// @param batch from its position to its limit; not modified
     /// @param maxRecordBytes the limit for one record of a compressed batch
     public RecordCursor(ByteBuffer batch, int maxRecordBytes) {
+        this(batch, maxRecordBytes, BatchRules.MAX_DECOMPRESSED_BATCH_BYTES);
+    }
+
+    /// @param maxBatchBytes the limit for all records of a compressed batch
+    RecordCursor(ByteBuffer batch, int maxRecordBytes, long maxBatchBytes) {
+        this.maxBatchBytes = maxBatchBytes;
         baseTimestamp = batch.getLong(batch.position() + BatchHeader.BASE_TIMESTAMP_AT);
         int codec = BatchHeader.codec(batch);
         records =
@@ -90,6 +97,9 @@ public final class RecordCursor implements Closeable {
                     "a record has %d bytes (allowed: 0 to %d)".formatted(length, maxRecordBytes));
         }
         recordEnd = windowStart + at + length;
+        if (decompressed == null && recordEnd > records.limit()) {
+            throw new InvalidRecordException("the batch ends before its last record");
+        }
         attributes = readByte();
         timestampDelta = readVarlong();
         offsetDelta = readVarint();
@@ -158,17 +168,43 @@ public final class RecordCursor implements Closeable {
 
     /// @return false if the field is null
     private boolean skipField() throws IOException {
+        int length = readLength();
+        skip(Math.max(length, 0));
+        return length >= 0;
+    }
+
+    /// Reads the length of a field, which is within the record; -1 if the field is null.
+    int readLength() throws IOException {
         int length = readVarint();
-        int left = Math.max(length, 0);
-        if (left > remaining()) {
+        if (Math.max(length, 0) > remaining()) {
             throw lengthMismatch();
         }
+        return Math.max(length, -1);
+    }
+
+    void skip(int bytes) throws IOException {
+        if (bytes < 0) {
+            throw lengthMismatch();
+        }
+        int left = bytes;
         while (left > limit - at) {
             left -= limit - at;
             refill();
         }
         at += left;
-        return length >= 0;
+    }
+
+    /// Fills `target` with the next bytes.
+    void read(byte[] target) throws IOException {
+        for (int filled = 0; filled < target.length; ) {
+            if (at == limit) {
+                refill();
+            }
+            int bytes = Math.min(target.length - filled, limit - at);
+            System.arraycopy(window, at, target, filled, bytes);
+            at += bytes;
+            filled += bytes;
+        }
     }
 
     private static InvalidRecordException lengthMismatch() {
@@ -224,10 +260,10 @@ public final class RecordCursor implements Closeable {
             return limit > 0;
         }
         limit = decompressed.readNBytes(window, 0, WINDOW_BYTES);
-        if (windowStart + limit > BatchRules.MAX_DECOMPRESSED_BATCH_BYTES) {
+        if (windowStart + limit > maxBatchBytes) {
             throw new InvalidRecordException(
                     "the batch decompresses to more than %d bytes"
-                            .formatted(BatchRules.MAX_DECOMPRESSED_BATCH_BYTES));
+                            .formatted(maxBatchBytes));
         }
         return limit > 0;
     }

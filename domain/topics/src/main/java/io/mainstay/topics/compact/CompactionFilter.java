@@ -1,5 +1,12 @@
 package io.mainstay.topics.compact;
 
+import io.mainstay.topics.batch.StoredBatchReader;
+import io.mainstay.topics.command.BatchHeader;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.utils.internals.ByteUtils;
 import io.mainstay.topics.rules.BatchRules;
 import io.mainstay.topics.view.AbortedTransactionEntry;
 
@@ -56,20 +63,19 @@ public final class CompactionFilter {
     /// @param batch with its base offset filled in
     /// @return false if the keys might not all fit; none is added then
     public boolean addKeys(ByteBuffer batch) {
-        for (RecordBatch records : MemoryRecords.readableRecords(batch.duplicate()).batches()) {
-            if (isMarkerOrAborted(records)) {
-                continue;
-            }
-            Integer count = records.countOrNull();
-            if (count != null && count > offsetMap.remainingCapacity()) {
-                return false;
-            }
-            try (CloseableIterator<Record> each = records(records)) {
-                while (each.hasNext()) {
-                    Record record = each.next();
-                    if (record.hasKey()) {
-                        offsetMap.put(record.key(), record.offset());
-                    }
+        RecordBatch header = MemoryRecords.readableRecords(batch.duplicate()).firstBatch();
+        if (isMarkerOrAborted(header)) {
+            return true;
+        }
+        Integer count = header.countOrNull();
+        if (count != null && count > offsetMap.remainingCapacity()) {
+            return false;
+        }
+        try (StoredBatchReader record = new StoredBatchReader(batch)) {
+            while (record.next()) {
+                byte[] key = record.readField();
+                if (key != null) {
+                    offsetMap.put(ByteBuffer.wrap(key), record.offset());
                 }
             }
         }
@@ -88,12 +94,13 @@ public final class CompactionFilter {
         int kept = 0;
         boolean dropsAny = false;
         boolean keepsTombstone = false;
-        try (CloseableIterator<Record> each = records(batch)) {
-            while (each.hasNext()) {
-                Record record = each.next();
-                if (shouldRetain(batch, record)) {
+        try (StoredBatchReader record = new StoredBatchReader(bytes)) {
+            while (record.next()) {
+                byte[] key = record.readField();
+                boolean hasValue = record.readLength() >= 0;
+                if (key != null && shouldRetain(batch, record.offset(), key, hasValue)) {
                     kept++;
-                    keepsTombstone |= !record.hasValue();
+                    keepsTombstone |= !hasValue;
                 } else {
                     dropsAny = true;
                 }
@@ -110,43 +117,77 @@ public final class CompactionFilter {
                 setsHorizon
                         ? deleteHorizonMs
                         : batch.deleteHorizonMs().orElse(RecordBatch.NO_TIMESTAMP);
-        return rewrite(batch, horizonMs);
+        return rewrite(batch, bytes, horizonMs);
     }
 
-    private ByteBuffer rewrite(RecordBatch batch, long horizonMs) {
-        boolean appendTime = batch.timestampType() == TimestampType.LOG_APPEND_TIME;
-        MemoryRecordsBuilder builder =
-                new MemoryRecordsBuilder(
-                        new ByteBufferOutputStream(batch.sizeInBytes()),
-                        batch.magic(),
-                        Compression.of(batch.compressionType()).build(),
-                        batch.timestampType(),
-                        batch.baseOffset(),
-                        appendTime ? batch.maxTimestamp() : RecordBatch.NO_TIMESTAMP,
-                        batch.producerId(),
-                        batch.producerEpoch(),
-                        batch.baseSequence(),
-                        batch.isTransactional(),
-                        false,
-                        batch.partitionLeaderEpoch(),
-                        Integer.MAX_VALUE,
-                        horizonMs);
-        try (builder;
-                CloseableIterator<Record> each = records(batch)) {
-            while (each.hasNext()) {
-                Record record = each.next();
-                if (shouldRetain(batch, record)) {
-                    builder.append(record);
+    private ByteBuffer rewrite(RecordBatch batch, ByteBuffer bytes, long horizonMs) {
+        ByteBufferOutputStream sink = new ByteBufferOutputStream(batch.sizeInBytes());
+        sink.position(BatchHeader.BYTES);
+        // A batch stores its delete horizon in place of the base timestamp.
+        boolean hasHorizon = horizonMs >= 0;
+        long baseTimestamp = horizonMs;
+        long maxTimestamp = RecordBatch.NO_TIMESTAMP;
+        int count = 0;
+        try (StoredBatchReader record = new StoredBatchReader(bytes);
+                DataOutputStream out =
+                        new DataOutputStream(
+                                Compression.of(batch.compressionType())
+                                        .build()
+                                        .wrapForOutput(sink, batch.magic()))) {
+            while (record.next()) {
+                byte[] key = record.readField();
+                int valueBytes = record.readLength();
+                if (key == null || !shouldRetain(batch, record.offset(), key, valueBytes >= 0)) {
+                    continue;
                 }
+                if (count == 0 && !hasHorizon) {
+                    baseTimestamp = record.timestamp();
+                }
+                count++;
+                maxTimestamp = Math.max(maxTimestamp, record.timestamp());
+                long timestampDelta = record.timestamp() - baseTimestamp;
+                int offsetDelta = (int) (record.offset() - batch.baseOffset());
+                ByteUtils.writeVarint(
+                        Byte.BYTES
+                                + ByteUtils.sizeOfVarlong(timestampDelta)
+                                + ByteUtils.sizeOfVarint(offsetDelta)
+                                + ByteUtils.sizeOfVarint(key.length)
+                                + key.length
+                                + ByteUtils.sizeOfVarint(valueBytes)
+                                + record.remaining(),
+                        out);
+                // The record's attributes, none of which is defined.
+                out.writeByte(0);
+                ByteUtils.writeVarlong(timestampDelta, out);
+                ByteUtils.writeVarint(offsetDelta, out);
+                ByteUtils.writeVarint(key.length, out);
+                out.write(key);
+                ByteUtils.writeVarint(valueBytes, out);
+                record.copyRemaining(out);
             }
-            builder.overrideLastOffset(batch.lastOffset());
-            return builder.build().buffer();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-    }
-
-    private static CloseableIterator<Record> records(RecordBatch batch) {
-        return batch.streamingIterator(
-                BufferSupplier.NO_CACHING, BatchRules.MAX_DECOMPRESSED_RECORD_BYTES);
+        ByteBuffer written = sink.buffer().flip();
+        DefaultRecordBatch.writeHeader(
+                written.duplicate(),
+                batch.baseOffset(),
+                (int) (batch.lastOffset() - batch.baseOffset()),
+                written.limit(),
+                batch.magic(),
+                batch.compressionType(),
+                batch.timestampType(),
+                baseTimestamp,
+                maxTimestamp,
+                batch.producerId(),
+                batch.producerEpoch(),
+                batch.baseSequence(),
+                batch.isTransactional(),
+                false,
+                hasHorizon,
+                batch.partitionLeaderEpoch(),
+                count);
+        return written.slice();
     }
 
     private boolean isMarkerOrAborted(RecordBatch batch) {
@@ -160,9 +201,8 @@ public final class CompactionFilter {
         return range != null && batch.baseOffset() <= range.getValue();
     }
 
-    private boolean shouldRetain(RecordBatch batch, Record record) {
-        return record.hasKey()
-                && offsetMap.isLatest(record.key(), record.offset())
-                && (record.hasValue() || nowMs < batch.deleteHorizonMs().orElse(Long.MAX_VALUE));
+    private boolean shouldRetain(RecordBatch batch, long offset, byte[] key, boolean hasValue) {
+        return offsetMap.isLatest(ByteBuffer.wrap(key), offset)
+                && (hasValue || nowMs < batch.deleteHorizonMs().orElse(Long.MAX_VALUE));
     }
 }

@@ -1,5 +1,7 @@
 package io.mainstay.topics.search;
 
+import io.mainstay.topics.batch.StoredBatchReader;
+import java.nio.charset.StandardCharsets;
 import io.mainstay.topics.api.ReadOutcome;
 import io.mainstay.topics.api.RecordSearch;
 import io.mainstay.topics.api.RecordSearch.Header;
@@ -29,6 +31,10 @@ public final class RecordSearcher {
     private static final int READ_BYTES = 1 << 20;
     private static final int MAX_READS = 32;
     private static final int MAX_HEADERS = 32;
+    private static final int MAX_HEADER_NAME_BYTES = 1 << 10;
+
+    /// Bounds the time of a search in highly compressed batches.
+    private static final int MAX_SCANNED_BYTES = 256 << 20;
 
     private final Source source;
     private final RecordSearch request;
@@ -37,6 +43,7 @@ public final class RecordSearcher {
     private final CompletableFuture<Result> result = new CompletableFuture<>();
     private long next;
     private int reads;
+    private long scannedBytes;
 
     /// The partition to search, on any node with a replica.
     public interface Source {
@@ -98,7 +105,7 @@ public final class RecordSearcher {
                     complete("");
                     return;
                 }
-                boolean enough = collect(MemoryRecords.readableRecords(records.copy()));
+                boolean enough = collect(records.copy());
                 reads++;
                 if (enough || reads == MAX_READS || next >= offsets.end()) {
                     complete("");
@@ -121,69 +128,70 @@ public final class RecordSearcher {
         result.complete(new Result(found, next, error));
     }
 
-    /// @return whether the requested number of records is reached
-    private boolean collect(MemoryRecords records) {
-        for (RecordBatch batch : records.batches()) {
+    /// @return whether the requested number of records, or the scan limit, is reached
+    private boolean collect(ByteBuffer batches) {
+        int position = batches.position();
+        for (RecordBatch batch : MemoryRecords.readableRecords(batches).batches()) {
+            ByteBuffer bytes = batches.slice(position, batch.sizeInBytes());
+            position += batch.sizeInBytes();
             if (!batch.isControlBatch()) {
-                try (CloseableIterator<Record> each =
-                        batch.streamingIterator(
-                                BufferSupplier.NO_CACHING,
-                                BatchRules.MAX_DECOMPRESSED_RECORD_BYTES)) {
-                    while (each.hasNext()) {
-                        Record record = each.next();
-                        if (matches(record)) {
-                            found.add(preview(record));
-                            if (found.size() == request.maxRecords()) {
-                                next = record.offset() + 1;
-                                return true;
-                            }
+                try (StoredBatchReader record = new StoredBatchReader(bytes)) {
+                    while (record.next()) {
+                        scannedBytes += record.remaining();
+                        if (addIfMatches(record) && found.size() == request.maxRecords()) {
+                            next = record.offset() + 1;
+                            return true;
                         }
                     }
                 }
             }
             next = Math.max(next, batch.nextOffset());
+            if (scannedBytes >= MAX_SCANNED_BYTES) {
+                return true;
+            }
         }
         return false;
     }
 
-    private boolean matches(Record record) {
-        boolean isInRange =
-                record.offset() >= next
-                        && (request.sinceMs() < 0 || record.timestamp() >= request.sinceMs());
-        return isInRange
-                && (request.key() == null
-                        || (record.hasKey()
-                                && record.key().equals(ByteBuffer.wrap(request.key()))));
-    }
-
-    private RecordPreview preview(Record record) {
-        List<Header> headers =
-                Arrays.stream(record.headers())
-                        .limit(MAX_HEADERS)
-                        .map(
-                                header ->
-                                        new Header(
-                                                header.key(),
-                                                header.value() == null
-                                                        ? null
-                                                        : truncate(
-                                                                ByteBuffer.wrap(header.value()))))
-                        .toList();
-        return new RecordPreview(
-                record.offset(),
-                record.timestamp(),
-                record.hasKey() ? truncate(record.key()) : null,
-                record.hasValue() ? truncate(record.value()) : null,
-                Math.max(0, record.valueSize()),
-                headers);
-    }
-
-    private byte[] truncate(@Nullable ByteBuffer bytes) {
-        if (bytes == null) {
-            return new byte[0];
+    private boolean addIfMatches(StoredBatchReader record) {
+        if (record.offset() < next
+                || (request.sinceMs() >= 0 && record.timestamp() < request.sinceMs())) {
+            return false;
         }
-        byte[] prefix = new byte[Math.min(request.maxFieldBytes(), bytes.remaining())];
-        bytes.duplicate().get(prefix);
-        return prefix;
+        int maxBytes = request.maxFieldBytes();
+        int keyBytes = record.readLength();
+        byte[] wanted = request.key();
+        if (wanted != null
+                && (keyBytes != wanted.length
+                        || !Arrays.equals(record.readPrefix(keyBytes, keyBytes), wanted))) {
+            return false;
+        }
+        byte[] key =
+                wanted == null
+                        ? record.readPrefix(keyBytes, maxBytes)
+                        : Arrays.copyOf(wanted, Math.min(keyBytes, maxBytes));
+        int valueBytes = record.readLength();
+        byte[] value = record.readPrefix(valueBytes, maxBytes);
+        found.add(
+                new RecordPreview(
+                        record.offset(),
+                        record.timestamp(),
+                        key,
+                        value,
+                        Math.max(0, valueBytes),
+                        readHeaders(record)));
+        return true;
+    }
+
+    private List<Header> readHeaders(StoredBatchReader record) {
+        List<Header> headers = new ArrayList<>();
+        for (int left = Math.min(record.readLength(), MAX_HEADERS); left > 0; left--) {
+            byte[] name = record.readPrefix(record.readLength(), MAX_HEADER_NAME_BYTES);
+            headers.add(
+                    new Header(
+                            name == null ? "" : new String(name, StandardCharsets.UTF_8),
+                            record.readPrefix(record.readLength(), request.maxFieldBytes())));
+        }
+        return headers;
     }
 }

@@ -55,6 +55,9 @@ public final class DeadLetterRecords {
                 read.records().forEach(each -> originals.put(each.offset(), each));
                 readEnd = Math.min(readEnd, read.next());
             }
+        } catch (RecordBatchCodec.OversizedRecordException e) {
+            // Written without its key and value, like any record above `maxBytes`.
+            readEnd = dead.getFirst().offset() + 1;
         } catch (RuntimeException e) {
             LOG.warn(
                     "Cannot read the original records of {}; their dead letters contain only headers",

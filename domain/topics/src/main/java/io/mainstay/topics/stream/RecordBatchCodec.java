@@ -1,5 +1,9 @@
 package io.mainstay.topics.stream;
 
+import io.mainstay.topics.batch.StoredBatchReader;
+import io.mainstay.topics.rules.BatchRules;
+import org.apache.kafka.common.InvalidRecordException;
+import java.nio.charset.StandardCharsets;
 import io.mainstay.messaging.api.TopicRecordAccess.Entry;
 import io.mainstay.messaging.api.TopicRecordAccess.Header;
 import io.mainstay.topics.api.ReadOutcome.AbortedTransaction;
@@ -27,14 +31,24 @@ import java.util.Set;
 /// Encodes records as one batch, and decodes batches into records.
 final class RecordBatchCodec {
 
-    /// The limit for one record after decompression, because a small batch can expand to any size.
-    private static final int MAX_RECORD_BYTES = 64 << 20;
+    /// The limit for the heap of one record, because a small batch can expand to any size. A
+    /// delivery copies the record twice more.
+    private static final long MAX_RECORD_BYTES =
+            Math.max(BatchRules.MAX_BATCH_BYTES, Runtime.getRuntime().maxMemory() / 8);
 
     /// A read stops after this many bytes of records, because compressed batches may hold far more.
     private static final int MAX_READ_BYTES = 8 << 20;
 
-    /// The heap overhead of a record beyond its bytes.
-    private static final int ENTRY_BYTES = 64;
+    /// A record needs more heap than a read may use.
+    static final class OversizedRecordException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        OversizedRecordException(long offset, long bytes, long maxBytes) {
+            super(
+                    "the record at offset %d needs %d bytes of memory (allowed: %d)"
+                            .formatted(offset, bytes, maxBytes));
+        }
+    }
 
     private RecordBatchCodec() {}
 
@@ -60,7 +74,13 @@ final class RecordBatchCodec {
     /// @param next the offset to read next
     record Decoded(List<Entry> records, long next) {}
 
+    /// @throws OversizedRecordException only for the first record; a read stops before a later one
     static Decoded decode(long offset, ByteBuffer batches, List<AbortedTransaction> aborted) {
+        return decode(offset, batches, aborted, MAX_RECORD_BYTES);
+    }
+
+    static Decoded decode(
+            long offset, ByteBuffer batches, List<AbortedTransaction> aborted, long maxRecordBytes) {
         ArrayDeque<AbortedTransaction> upcoming =
                 new ArrayDeque<>(
                         aborted.stream()
@@ -70,7 +90,10 @@ final class RecordBatchCodec {
         List<Entry> found = new ArrayList<>();
         long next = offset;
         long room = MAX_READ_BYTES;
+        int position = batches.position();
         for (RecordBatch batch : MemoryRecords.readableRecords(batches).batches()) {
+            ByteBuffer bytes = batches.slice(position, batch.sizeInBytes());
+            position += batch.sizeInBytes();
             while (!upcoming.isEmpty() && upcoming.getFirst().firstOffset() <= batch.lastOffset()) {
                 abortedProducers.add(upcoming.removeFirst().producerId());
             }
@@ -79,7 +102,7 @@ final class RecordBatchCodec {
                     abortedProducers.remove(batch.producerId());
                 }
             } else if (!batch.isTransactional() || !abortedProducers.contains(batch.producerId())) {
-                room = add(batch, offset, room, found);
+                room = add(bytes, offset, room, maxRecordBytes, found);
                 if (room <= 0) {
                     return new Decoded(found, found.getLast().offset() + 1);
                 }
@@ -96,40 +119,59 @@ final class RecordBatchCodec {
         return false;
     }
 
-    /// Adds records until `room` bytes are used, and returns the remaining bytes.
-    private static long add(RecordBatch batch, long offset, long room, List<Entry> found) {
+    /// Adds the records that fit into `room` bytes, and returns the remaining bytes; none if a
+    /// record was left out. The first record of a read may exceed the room.
+    private static long add(
+            ByteBuffer batch, long offset, long room, long maxRecordBytes, List<Entry> found) {
         long left = room;
-        try (CloseableIterator<Record> each =
-                batch.streamingIterator(BufferSupplier.NO_CACHING, MAX_RECORD_BYTES)) {
-            while (left > 0 && each.hasNext()) {
-                Record record = each.next();
-                if (record.offset() >= offset) {
-                    left -= ENTRY_BYTES + record.sizeInBytes();
-                    found.add(
-                            new Entry(
-                                    record.offset(),
-                                    record.timestamp(),
-                                    bytes(record.key()),
-                                    bytes(record.value()),
-                                    Arrays.stream(record.headers())
-                                            .map(
-                                                    recordHeader ->
-                                                            new Header(
-                                                                    recordHeader.key(),
-                                                                    recordHeader.value()))
-                                            .toList()));
+        try (StoredBatchReader reader = new StoredBatchReader(batch)) {
+            while (left > 0 && reader.next()) {
+                if (reader.offset() < offset) {
+                    continue;
                 }
+                long maxBytes = found.isEmpty() ? maxRecordBytes : left;
+                long bytes = (long) Entry.OVERHEAD_BYTES + reader.remaining();
+                if (bytes <= maxBytes) {
+                    byte[] key = reader.readField();
+                    byte[] value = reader.readField();
+                    int headers = reader.readLength();
+                    bytes += (long) headers * Entry.OVERHEAD_BYTES;
+                    if (bytes <= maxBytes) {
+                        found.add(
+                                new Entry(
+                                        reader.offset(),
+                                        reader.timestamp(),
+                                        key,
+                                        value,
+                                        readHeaders(reader, headers)));
+                        left -= bytes;
+                        continue;
+                    }
+                }
+                if (found.isEmpty()) {
+                    throw new OversizedRecordException(reader.offset(), bytes, maxBytes);
+                }
+                return 0;
             }
         }
         return left;
     }
 
-    private static byte @Nullable [] bytes(@Nullable ByteBuffer field) {
-        if (field == null) {
-            return null;
+    private static List<Header> readHeaders(StoredBatchReader reader, int count) {
+        if (count == 0) {
+            return List.of();
         }
-        byte[] copy = new byte[field.remaining()];
-        field.duplicate().get(copy);
-        return copy;
+        if (count < 0) {
+            throw new InvalidRecordException("a record has a negative number of headers");
+        }
+        List<Header> headers = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            byte[] name = reader.readField();
+            if (name == null) {
+                throw new InvalidRecordException("a record has a header without a key");
+            }
+            headers.add(new Header(new String(name, StandardCharsets.UTF_8), reader.readField()));
+        }
+        return headers;
     }
 }

@@ -173,6 +173,8 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
                                     ReadResult piece;
                                     try {
                                         piece = piece(outcome, offset);
+                                    } catch (RecordBatchCodec.OversizedRecordException e) {
+                                        piece = unreadable(offset, String.valueOf(e.getMessage()));
                                     } catch (RuntimeException e) {
                                         piece = unreadable(offset, e.toString());
                                     }

@@ -1,0 +1,180 @@
+package io.mainstay.messaging.topic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mainstay.messaging.api.Delivery;
+import io.mainstay.messaging.api.DeliveryListener;
+import io.mainstay.messaging.api.QueueConsumer;
+import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
+import io.mainstay.messaging.api.QueueSession.DeliveryWindow;
+import io.mainstay.messaging.api.QueueSession.PublishOutcome;
+import io.mainstay.messaging.api.QueueSession.Settlement;
+import io.mainstay.messaging.api.QueueSession.StreamOffset;
+import io.mainstay.messaging.api.QueueSettings;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopicRecordAccess.Entry;
+import io.mainstay.messaging.api.TopicRecordAccess.Offsets;
+import io.mainstay.messaging.api.TopicRecordAccess.ReadResult;
+import io.mainstay.messaging.api.TopicRecordAccess;
+import io.mainstay.messaging.api.TopologyOutcome.Reason;
+import io.mainstay.messaging.message.FieldTable;
+import io.mainstay.messaging.message.StoredMessage;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+
+/// Tests the read-ahead of consumers whose reads decompress to far more than they requested.
+class TopicStreamConsumerTest {
+
+    private static final int RECORDS = 20;
+    private static final int RECORDS_PER_READ = 8;
+    private static final byte[] VALUE = new byte[100_000];
+    private static final int BUDGET_BYTES = 1_000_000;
+
+    private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+    private final ReadAheadBudget budget = new ReadAheadBudget(BUDGET_BYTES);
+
+    @Test
+    void consumersBeyondTheBudgetReadAgainAndMissNothing() {
+        Subscriber first = new Subscriber();
+        Subscriber second = new Subscriber();
+        assertThat(List.of(first.reads, second.reads)).containsOnly(1);
+
+        second.ackAll();
+        first.ackAll();
+
+        List<Long> all = LongStream.range(0, RECORDS).boxed().toList();
+        assertThat(first.delivered).isEqualTo(all);
+        assertThat(second.delivered).isEqualTo(all);
+        assertThat(first.reads).isEqualTo(Math.ceilDiv(RECORDS, RECORDS_PER_READ));
+        assertThat(second.reads).isGreaterThan(RECORDS / 2);
+        assertThat(budget.tryReserve(BUDGET_BYTES)).isTrue();
+    }
+
+    @Test
+    void aClosedConsumerReleasesItsReadAhead() {
+        Subscriber subscriber = new Subscriber();
+        assertThat(budget.tryReserve(BUDGET_BYTES)).isFalse();
+
+        subscriber.consumer.close();
+
+        assertThat(budget.tryReserve(BUDGET_BYTES)).isTrue();
+    }
+
+    private void runTasks() {
+        while (!tasks.isEmpty()) {
+            tasks.remove().run();
+        }
+    }
+
+    /// A consumer with a prefetch of one, and its topic.
+    private final class Subscriber implements DeliveryListener, TopicRecordAccess {
+        final List<Long> delivered = new ArrayList<>();
+        final TopicStreamConsumer consumer;
+        int reads;
+
+        Subscriber() {
+            QueueView stream =
+                    new QueueView(
+                            1, 0, "/", "s", QueueView.Type.STREAM, true, false, "",
+                            FieldTable.EMPTY, QueueSettings.DEFAULT, "", "");
+            consumer =
+                    new TopicStreamConsumer(
+                            this,
+                            budget,
+                            new TopicBackedStream(stream, "t", 0),
+                            new ConsumerSpec("c", false, false, 1, 0, null, new StreamOffset.First()),
+                            this,
+                            tasks::add);
+            consumer.start();
+            runTasks();
+        }
+
+        void ackAll() {
+            for (int i = 0; i < delivered.size(); i++) {
+                consumer.settle(delivered.get(i), delivered.get(i), Settlement.ACK);
+                runTasks();
+            }
+        }
+
+        @Override
+        public void read(
+                String topic, int partition, long offset, int maxBytes, Consumer<ReadResult> done) {
+            reads++;
+            long end = Math.min(RECORDS, offset + RECORDS_PER_READ);
+            List<Entry> records =
+                    LongStream.range(offset, end)
+                            .mapToObj(at -> new Entry(at, 0, null, VALUE, List.of()))
+                            .toList();
+            done.accept(new ReadResult(records, end, ""));
+        }
+
+        @Override
+        public void onDelivery(QueueConsumer to, Delivery delivery) {
+            delivered.add(delivery.sequence());
+        }
+
+        @Override
+        public CompletableFuture<String> ensureTopic(String topic) {
+            return CompletableFuture.completedFuture("");
+        }
+
+        @Override
+        public void catchUp(String topic, int partition, Runnable done) {
+            done.run();
+        }
+
+        @Override
+        public int partitionCount(String topic) {
+            return 1;
+        }
+
+        @Override
+        public int partitionOf(byte[] key, int partitions) {
+            return 0;
+        }
+
+        @Override
+        public Offsets offsets(String topic, int partition) {
+            return new Offsets(0, RECORDS, RECORDS, 0);
+        }
+
+        @Override
+        public AutoCloseable watch(String topic, int partition, Runnable listener) {
+            return () -> {};
+        }
+
+        @Override
+        public void append(
+                String topic, int partition, List<Entry> records, Consumer<PublishOutcome> done) {}
+
+        @Override
+        public void findOffsetByTime(String topic, int partition, long timeMs, Consumer<Long> done) {}
+
+        @Override
+        public void onSubscribed(QueueConsumer subscribed) {}
+
+        @Override
+        public void onRejected(QueueConsumer rejected, Reason reason, String message) {
+            throw new AssertionError(message);
+        }
+
+        @Override
+        public void onDeliveryBatchEnd() {}
+
+        @Override
+        public void onCancelled(QueueConsumer cancelled, String reason) {
+            throw new AssertionError(reason);
+        }
+
+        @Override
+        public void onAckTimeout(QueueConsumer late, long sequence, long timeoutMs) {}
+    }
+}
