@@ -36,11 +36,13 @@ final class YamlConfigReader {
 
     private static final int MAX_BYTES = 1 << 20;
     private static final int MAX_DEPTH = 50;
+    private static final int MAX_EXPANDED_CHARS = 4 * MAX_BYTES;
 
     private final Path file;
     private final Sink sink;
     private final List<ConfigProblem> problems;
     private final Map<String, Integer> lines = new HashMap<>();
+    private long expandedChars;
 
     private YamlConfigReader(Path file, Sink sink, List<ConfigProblem> problems) {
         this.file = file;
@@ -141,16 +143,31 @@ final class YamlConfigReader {
         }
     }
 
+    /// Aliases of scalars, and long keys with many children, multiply the size of a file.
+    private void charge(String text) {
+        expandedChars += text.length();
+        if (expandedChars > MAX_EXPANDED_CHARS) {
+            throw new YamlEngineException(
+                    "the file expands to more than " + MAX_EXPANDED_CHARS + " characters");
+        }
+    }
+
     private void readValue(String key, Node node) {
+        charge(key);
         switch (node) {
             case MappingNode nested -> readMapping(nested, key + ".");
-            case ScalarNode scalar -> emit(key, scalar.getValue(), node);
+            case ScalarNode scalar -> {
+                charge(scalar.getValue());
+                emit(key, scalar.getValue(), node);
+            }
             case SequenceNode sequence -> {
                 List<String> entries = new ArrayList<>();
                 for (Node entry : sequence.getValue()) {
                     if (entry instanceof ScalarNode scalar) {
+                        charge(scalar.getValue());
                         entries.add(scalar.getValue());
                     } else {
+                        charge(key);
                         report(key, line(entry), key + " takes a list of plain values");
                     }
                 }

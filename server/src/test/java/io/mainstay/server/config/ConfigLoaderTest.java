@@ -43,6 +43,16 @@ class ConfigLoaderTest {
     }
 
     @Test
+    void aFileThatAliasesMultiplyIsRejected() throws Exception {
+        Path scalars =
+                file("a: &a " + "x".repeat(100_000) + "\nbind: [" + "*a, ".repeat(50_000) + "x]");
+        assertThat(rejected(scalars, Map.of())).hasMessageContaining("expands to more than");
+
+        Path lists = file("a: &a [x, x]\nb: &b [*a, *a]\nbind: [*b, *b]");
+        assertThat(rejected(lists, Map.of())).hasMessageContaining("aliases");
+    }
+
+    @Test
     void defaultsApplyWithoutOverrides() throws Exception {
         NodeConfig config = ConfigLoader.load(null, Map.of(), Map.of());
 
