@@ -299,7 +299,7 @@ class LargeRecordsTest {
         return bytes;
     }
 
-    private static void create(NodeProcess at, String topic, Map<String, String> settings)
+    static void create(NodeProcess at, String topic, Map<String, String> settings)
             throws Exception {
         try (Admin admin = Admin.create(KafkaClientsTest.client(at))) {
             admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(settings)))

@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 
 /// One connection that speaks Seata's protocol message by message. It decides which
 /// instance is connected and what it responds, which a stock client cannot be made to do.
@@ -85,6 +87,26 @@ public final class SeataWireClient implements AutoCloseable {
                     out.writeUTF("order");
                 };
         return succeeded(call(BEGIN, fields)).readUTF();
+    }
+
+    /// Sends begin requests that are padded to these sizes, and then reads all their xids.
+    List<String> beginPipelined(int... paddings) throws IOException {
+        for (int padding : paddings) {
+            send(
+                    0,
+                    0,
+                    BEGIN,
+                    out -> {
+                        out.writeInt(600_000);
+                        out.writeUTF("order");
+                        out.write(new byte[padding]);
+                    });
+        }
+        List<String> xids = new ArrayList<>();
+        while (xids.size() < paddings.length) {
+            xids.add(succeeded(receive().fields()).readUTF());
+        }
+        return xids;
     }
 
     public long addBranch(String xid, int branchType) throws IOException {

@@ -90,6 +90,15 @@ class SeataWireTest {
     }
 
     @Test
+    void requestsBehindTheInFlightLimitAreServedLater() throws IOException {
+        int wholeLimit = (8 << 20) - 100;
+
+        assertThat(tm("large").beginPipelined(wholeLimit, 0, 0, wholeLimit, 0))
+                .hasSize(5)
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
     void eachAuthenticatedTmAdmitsOneRmOfItsApplication() throws IOException {
         assertThat(connect().registerTm("login", "wrong")).isFalse();
         assertThat(connect().registerRm("login")).isFalse();

@@ -1,18 +1,15 @@
 package io.mainstay.kernel.peer;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mainstay.kernel.group.transport.RaftFrame;
 import io.mainstay.platform.sim.Fuzzer;
-import org.junit.jupiter.api.Test;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.Map;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.mainstay.kernel.group.transport.RaftFrame;
+
+import org.junit.jupiter.api.Test;
+
 import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
 
 class PeerFramesFuzzTest {
 
@@ -28,7 +25,8 @@ class PeerFramesFuzzTest {
         ByteBuffer proposal = ByteBuffer.allocate(64);
         ByteBuffer frame =
                 RaftFrame.largeProposal(
-                        proposal, new RaftFrame.PayloadChunk(false, 100, 10, ByteBuffer.allocate(8)));
+                        proposal,
+                        new RaftFrame.PayloadChunk(false, 100, 10, ByteBuffer.allocate(8)));
 
         Fuzzer.of(ByteBufUtil.getBytes(Unpooled.wrappedBuffer(frame)))
                 .rejectingWith(

@@ -91,7 +91,8 @@ public final class Fuzzer {
                 Attempt attempt = current;
                 if (cpuNanos - attempt.startCpuNanos() > ENDLESS_CPU.toNanos()) {
                     AssertionError failure =
-                            new AssertionError("The parser does not return" + show(attempt.input()));
+                            new AssertionError(
+                                    "The parser does not return" + show(attempt.input()));
                     failure.setStackTrace(thread.getStackTrace());
                     throw failure;
                 }
@@ -136,7 +137,8 @@ public final class Fuzzer {
             return "The parser allocated %d bytes (allowed: %d)".formatted(bytes, maxBytes);
         }
         return nanos > MAX_CPU.toNanos()
-                ? "The parser used %s of CPU (allowed: %s)".formatted(Duration.ofNanos(nanos), MAX_CPU)
+                ? "The parser used %s of CPU (allowed: %s)"
+                        .formatted(Duration.ofNanos(nanos), MAX_CPU)
                 : "";
     }
 
@@ -144,6 +146,7 @@ public final class Fuzzer {
         return "; input of %d bytes: %s"
                 .formatted(
                         input.length,
-                        HexFormat.of().formatHex(input, 0, Math.min(input.length, MAX_SHOWN_BYTES)));
+                        HexFormat.of()
+                                .formatHex(input, 0, Math.min(input.length, MAX_SHOWN_BYTES)));
     }
 }

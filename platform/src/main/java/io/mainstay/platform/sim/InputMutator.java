@@ -28,9 +28,33 @@ final class InputMutator {
     /// Extreme values and delimiters of text formats.
     private static final List<byte[]> TOKENS =
             Stream.of(
-                            "0", "-1", "2147483648", "99999999999999999999", "1e999", "null", "[]",
-                            "{}", "[", "{", "(", "${", "}", "\"", "\\", "*", "/", ",", ":", "=",
-                            "%", "&", "<", " ", "\r\n", "\n", "\u00e9")
+                            "0",
+                            "-1",
+                            "2147483648",
+                            "99999999999999999999",
+                            "1e999",
+                            "null",
+                            "[]",
+                            "{}",
+                            "[",
+                            "{",
+                            "(",
+                            "${",
+                            "}",
+                            "\"",
+                            "\\",
+                            "*",
+                            "/",
+                            ",",
+                            ":",
+                            "=",
+                            "%",
+                            "&",
+                            "<",
+                            " ",
+                            "\r\n",
+                            "\n",
+                            "\u00e9")
                     .map(token -> token.getBytes(StandardCharsets.UTF_8))
                     .toList();
 
@@ -55,7 +79,11 @@ final class InputMutator {
         return switch (random.nextInt(16)) {
             case 0, 1 -> replace(input, at, 1, new byte[] {(byte) random.nextInt()});
             case 2, 3 ->
-                    replace(input, at, 1, new byte[] {(byte) (input[at] ^ (1 << random.nextInt(8)))});
+                    replace(
+                            input,
+                            at,
+                            1,
+                            new byte[] {(byte) (input[at] ^ (1 << random.nextInt(8)))});
             case 4, 5, 6, 7 -> {
                 byte[] number = pick(NUMBERS);
                 yield replace(input, at, number.length, number);

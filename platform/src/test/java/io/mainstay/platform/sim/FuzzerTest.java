@@ -7,8 +7,6 @@ import org.junit.jupiter.api.Test;
 
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /// Plants defects in small parsers, which the fuzzer must find.

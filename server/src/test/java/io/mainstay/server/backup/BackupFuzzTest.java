@@ -1,21 +1,20 @@
 package io.mainstay.server.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.platform.sim.Fuzzer;
-import org.junit.jupiter.api.Test;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.Map;
 import io.mainstay.common.backup.BackupFrame;
 import io.mainstay.common.backup.BackupFrameReader;
 import io.mainstay.common.backup.BackupFrameWriter;
 import io.mainstay.common.backup.BackupHeader;
+import io.mainstay.platform.sim.Fuzzer;
+
+import org.junit.jupiter.api.Test;
+
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 
 class BackupFuzzTest {
 
@@ -51,6 +50,7 @@ class BackupFuzzTest {
                         2_000,
                         input ->
                                 BackupHeader.decode(
-                                        new BackupFrame(BackupFrame.Type.HEAD, ByteBuffer.wrap(input))));
+                                        new BackupFrame(
+                                                BackupFrame.Type.HEAD, ByteBuffer.wrap(input))));
     }
 }

@@ -67,7 +67,8 @@ public final class HostPattern {
     }
 
     /// @param subject for error messages; built once, because it is as long as the whole pattern
-    private static Label label(String text, String subject, String label) throws BadClauseException {
+    private static Label label(String text, String subject, String label)
+            throws BadClauseException {
         StringBuilder expression = new StringBuilder();
         List<String> names = new ArrayList<>();
         int at = 0;
@@ -93,8 +94,7 @@ public final class HostPattern {
                     });
             at++;
         }
-        Pattern pattern =
-                ClauseArguments.pattern(subject, "(?i)" + expression);
+        Pattern pattern = ClauseArguments.pattern(subject, "(?i)" + expression);
         if (pattern.matcher("").groupCount() != names.size()) {
             throw new BadClauseException(
                     "the host pattern '"

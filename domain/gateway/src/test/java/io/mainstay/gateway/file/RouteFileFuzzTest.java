@@ -1,11 +1,11 @@
 package io.mainstay.gateway.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.platform.sim.Fuzzer;
+
 import org.junit.jupiter.api.Test;
-import java.nio.ByteBuffer;
+
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

@@ -123,7 +123,8 @@ final class TopicStreamSession implements QueueSession {
         }
         consumers.removeIf(TopicStreamConsumer::isClosed);
         TopicStreamConsumer topicConsumer =
-                new TopicStreamConsumer(records, streams.readAheadBudget(), topic, spec, listener, executor);
+                new TopicStreamConsumer(
+                        records, streams.readAheadBudget(), topic, spec, listener, executor);
         consumers.add(topicConsumer);
         topicConsumer.start();
         return topicConsumer;

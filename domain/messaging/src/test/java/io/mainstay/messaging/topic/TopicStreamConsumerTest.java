@@ -1,25 +1,22 @@
 package io.mainstay.messaging.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
 import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession.ConsumerSpec;
-import io.mainstay.messaging.api.QueueSession.DeliveryWindow;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueSession.StreamOffset;
 import io.mainstay.messaging.api.QueueSettings;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopicRecordAccess;
 import io.mainstay.messaging.api.TopicRecordAccess.Entry;
 import io.mainstay.messaging.api.TopicRecordAccess.Offsets;
 import io.mainstay.messaging.api.TopicRecordAccess.ReadResult;
-import io.mainstay.messaging.api.TopicRecordAccess;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.message.FieldTable;
-import io.mainstay.messaging.message.StoredMessage;
 
 import org.junit.jupiter.api.Test;
 
@@ -83,14 +80,25 @@ class TopicStreamConsumerTest {
         Subscriber() {
             QueueView stream =
                     new QueueView(
-                            1, 0, "/", "s", QueueView.Type.STREAM, true, false, "",
-                            FieldTable.EMPTY, QueueSettings.DEFAULT, "", "");
+                            1,
+                            0,
+                            "/",
+                            "s",
+                            QueueView.Type.STREAM,
+                            true,
+                            false,
+                            "",
+                            FieldTable.EMPTY,
+                            QueueSettings.DEFAULT,
+                            "",
+                            "");
             consumer =
                     new TopicStreamConsumer(
                             this,
                             budget,
                             new TopicBackedStream(stream, "t", 0),
-                            new ConsumerSpec("c", false, false, 1, 0, null, new StreamOffset.First()),
+                            new ConsumerSpec(
+                                    "c", false, false, 1, 0, null, new StreamOffset.First()),
                             this,
                             tasks::add);
             consumer.start();
@@ -156,7 +164,8 @@ class TopicStreamConsumerTest {
                 String topic, int partition, List<Entry> records, Consumer<PublishOutcome> done) {}
 
         @Override
-        public void findOffsetByTime(String topic, int partition, long timeMs, Consumer<Long> done) {}
+        public void findOffsetByTime(
+                String topic, int partition, long timeMs, Consumer<Long> done) {}
 
         @Override
         public void onSubscribed(QueueConsumer subscribed) {}

@@ -262,8 +262,7 @@ public final class RecordCursor implements Closeable {
         limit = decompressed.readNBytes(window, 0, WINDOW_BYTES);
         if (windowStart + limit > maxBatchBytes) {
             throw new InvalidRecordException(
-                    "the batch decompresses to more than %d bytes"
-                            .formatted(maxBatchBytes));
+                    "the batch decompresses to more than %d bytes".formatted(maxBatchBytes));
         }
         return limit > 0;
     }

@@ -1,22 +1,17 @@
 package io.mainstay.topics.search;
 
-import io.mainstay.topics.batch.StoredBatchReader;
-import java.nio.charset.StandardCharsets;
 import io.mainstay.topics.api.ReadOutcome;
 import io.mainstay.topics.api.RecordSearch;
 import io.mainstay.topics.api.RecordSearch.Header;
 import io.mainstay.topics.api.RecordSearch.RecordPreview;
 import io.mainstay.topics.api.RecordSearch.Result;
-import io.mainstay.topics.rules.BatchRules;
+import io.mainstay.topics.batch.StoredBatchReader;
 
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
-import org.apache.kafka.common.utils.internals.CloseableIterator;
-import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

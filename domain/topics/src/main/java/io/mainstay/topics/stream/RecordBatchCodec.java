@@ -1,13 +1,12 @@
 package io.mainstay.topics.stream;
 
-import io.mainstay.topics.batch.StoredBatchReader;
-import io.mainstay.topics.rules.BatchRules;
-import org.apache.kafka.common.InvalidRecordException;
-import java.nio.charset.StandardCharsets;
 import io.mainstay.messaging.api.TopicRecordAccess.Entry;
 import io.mainstay.messaging.api.TopicRecordAccess.Header;
 import io.mainstay.topics.api.ReadOutcome.AbortedTransaction;
+import io.mainstay.topics.batch.StoredBatchReader;
+import io.mainstay.topics.rules.BatchRules;
 
+import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.ControlRecordType;
@@ -15,14 +14,11 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
-import org.apache.kafka.common.utils.internals.CloseableIterator;
-import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -80,7 +76,10 @@ final class RecordBatchCodec {
     }
 
     static Decoded decode(
-            long offset, ByteBuffer batches, List<AbortedTransaction> aborted, long maxRecordBytes) {
+            long offset,
+            ByteBuffer batches,
+            List<AbortedTransaction> aborted,
+            long maxRecordBytes) {
         ArrayDeque<AbortedTransaction> upcoming =
                 new ArrayDeque<>(
                         aborted.stream()

@@ -64,7 +64,8 @@ class StoredBatchReadersTest {
                             .limit(random.nextInt(3))
                             .toArray(Header[]::new);
             byte[] key = {(byte) random.nextInt(5)};
-            records.put(offset, new SimpleRecord(random.nextInt(9_000), key, bytes(random), headers));
+            records.put(
+                    offset, new SimpleRecord(random.nextInt(9_000), key, bytes(random), headers));
         }
         return records;
     }
@@ -91,7 +92,14 @@ class StoredBatchReadersTest {
                         time,
                         BASE_OFFSET,
                         time == TimestampType.LOG_APPEND_TIME ? NOW : RecordBatch.NO_TIMESTAMP,
-                        7, (short) 1, 40, true, false, 3, Integer.MAX_VALUE, horizonMs);
+                        7,
+                        (short) 1,
+                        40,
+                        true,
+                        false,
+                        3,
+                        Integer.MAX_VALUE,
+                        horizonMs);
         records.forEach(builder::appendWithOffset);
         builder.overrideLastOffset(BASE_OFFSET + 7);
         return builder.build().buffer();
@@ -175,7 +183,9 @@ class StoredBatchReadersTest {
         for (int round = 0; round < 40; round++) {
             Map<Long, SimpleRecord> records = records(random);
             TimestampType time =
-                    random.nextBoolean() ? TimestampType.CREATE_TIME : TimestampType.LOG_APPEND_TIME;
+                    random.nextBoolean()
+                            ? TimestampType.CREATE_TIME
+                            : TimestampType.LOG_APPEND_TIME;
             long horizonMs = List.of(-1L, NOW - 1, NOW + 1).get(random.nextInt(3));
             ByteBuffer batch = batch(codec, time, horizonMs, records);
             List<SimpleRecord> expected = readByKafka(batch);
@@ -233,7 +243,9 @@ class StoredBatchReadersTest {
             Runnable read =
                     () ->
                             assertThatThrownBy(
-                                            () -> RecordBatchCodec.decode(offset, batch, List.of(), MIB))
+                                            () ->
+                                                    RecordBatchCodec.decode(
+                                                            offset, batch, List.of(), MIB))
                                     .isInstanceOf(RecordBatchCodec.OversizedRecordException.class)
                                     .hasMessageContaining("offset " + offset);
             assertThat(allocatedBy(read)).isLessThan(2 * MIB);
@@ -270,7 +282,8 @@ class StoredBatchReadersTest {
                 .run(
                         300,
                         input -> {
-                            ByteBuffer batch = ByteBuffer.allocate(BatchHeader.BYTES + input.length);
+                            ByteBuffer batch =
+                                    ByteBuffer.allocate(BatchHeader.BYTES + input.length);
                             batch.put(valid.slice(0, BatchHeader.BYTES)).put(input).flip();
                             batch.putInt(
                                     BatchHeader.LENGTH_AT,

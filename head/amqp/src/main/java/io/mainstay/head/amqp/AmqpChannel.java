@@ -88,7 +88,8 @@ final class AmqpChannel {
         return !paused
                 && !(command.waitsForPublishes() && publishHandler.pendingCount() > 0)
                 && !(command.method() instanceof AmqpMethod.BasicPublish
-                        && connection.mustBlockPublish());
+                        && connection.mustBlockPublish())
+                && !(command.method() instanceof AmqpMethod.BasicGet && connection.mustDelayGet());
     }
 
     /// Executes queued commands until one has to wait.

@@ -89,6 +89,16 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     }
 
     @Override
+    public boolean isAuthenticated() {
+        return running != null;
+    }
+
+    @Override
+    public long incompleteInputBytes() {
+        return running == null ? 0 : running.partialMessageBudget().bytes();
+    }
+
+    @Override
     public void onShutdown() {
         close(
                 ReplyCode.CONNECTION_FORCED,

@@ -25,7 +25,7 @@ final class AmqpContent implements OutgoingMessage, RoutedMessage {
 
     /// Smaller body parts are copied into a common buffer, because a slice would retain the whole
     /// receive buffer.
-    private static final int MIN_SLICE_BYTES = 4096;
+    static final int MIN_SLICE_BYTES = 4096;
 
     private final BasicPublish publish;
     private final ByteBuf head;

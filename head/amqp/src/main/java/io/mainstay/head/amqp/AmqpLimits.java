@@ -73,6 +73,12 @@ final class AmqpLimits {
     /// Maximum size of a connection's deliveries that are not yet written to the socket.
     static final long UNWRITTEN_BYTES = 4L << 20;
 
+    /// Unread output above which `basic.get` waits, and the interval for rechecking it. Above
+    /// [#UNWRITTEN_BYTES], so that the connection's consumers do not starve it.
+    static final long GET_UNREAD_BYTES = 2 * UNWRITTEN_BYTES;
+
+    static final long GET_CHECK_MS = 20;
+
     /// Bytes counted for a delivery in addition to its body.
     static final int DELIVERY_OVERHEAD_BYTES = 128;
 

@@ -52,6 +52,7 @@ final class AmqpOpenConnection {
     private final CompletableFuture<Void> cleanupDone = new CompletableFuture<>();
 
     private boolean throttled;
+    private boolean hasDelayedGet;
 
     /// See [PublisherBlocker#setLeaderless].
     private boolean leaderless;
@@ -219,6 +220,10 @@ final class AmqpOpenConnection {
     }
 
     void finishIteration() {
+        if (hasDelayedGet) {
+            hasDelayedGet = false;
+            dirtyChannels.addAll(channels.values());
+        }
         // Draining can mark a channel dirty again, but only for commands already in its inbox, so
         // the loop terminates.
         while (!dirtyChannels.isEmpty()) {
@@ -339,6 +344,18 @@ final class AmqpOpenConnection {
             connection.scheduleIteration();
         }
         return now;
+    }
+
+    /// Whether a `basic.get` must wait until the client has read earlier output. If so, schedules
+    /// another attempt.
+    boolean mustDelayGet() {
+        long unread = connection.transport().context().channel().bytesBeforeWritable();
+        if (unread <= AmqpLimits.GET_UNREAD_BYTES) {
+            return false;
+        }
+        hasDelayedGet = true;
+        connection.scheduleIterationIn(AmqpLimits.GET_CHECK_MS);
+        return true;
     }
 
     // Accessors for channels.

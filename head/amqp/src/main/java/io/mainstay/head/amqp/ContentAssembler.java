@@ -29,6 +29,7 @@ final class ContentAssembler {
     private @Nullable BasicPublish publish;
     private @Nullable AmqpContent content;
     private int reservedBytes;
+    private int pinnedBytes;
 
     ContentAssembler(int messageMaxBytes, PartialMessageBudget budget) {
         this.messageMaxBytes = messageMaxBytes;
@@ -92,8 +93,7 @@ final class ContentAssembler {
                     "message size %s is larger than configured max size %s"
                             .formatted(Long.toUnsignedString(size), messageMaxBytes));
         }
-        ByteBuf head =
-                payload.retainedSlice(at + HEADER_BYTES, payload.readableBytes() - HEADER_BYTES);
+        ByteBuf head = retain(payload, HEADER_BYTES);
         try {
             content =
                     new AmqpContent(
@@ -123,11 +123,51 @@ final class ContentAssembler {
                     "content body exceeds the size declared in its header by %s bytes"
                             .formatted(bytes - partial.missingBytes()));
         }
-        if (bytes < partial.missingBytes()) {
-            reserve(bytes);
+        if (bytes == partial.missingBytes()) {
+            partial.add(payload);
+            return complete(partial);
         }
-        partial.add(payload);
-        return partial.missingBytes() == 0 ? complete(partial) : null;
+        reserve(bytes);
+        if (bytes < AmqpContent.MIN_SLICE_BYTES || tryPin(payload)) {
+            partial.add(payload);
+        } else {
+            ByteBuf copy = copy(payload, 0);
+            partial.add(copy);
+            copy.release();
+        }
+        return null;
+    }
+
+    /// Returns the payload without its first `skipped` bytes, for the caller to release.
+    private ByteBuf retain(ByteBuf payload, int skipped) {
+        return tryPin(payload)
+                ? payload.retainedSlice(
+                        payload.readerIndex() + skipped, payload.readableBytes() - skipped)
+                : copy(payload, skipped);
+    }
+
+    private boolean tryPin(ByteBuf payload) {
+        ByteBuf received = payload.unwrap();
+        int capacity = (received == null ? payload : received).capacity();
+        boolean fits = budget.tryPin(capacity);
+        if (fits) {
+            pinnedBytes += capacity;
+        }
+        return fits;
+    }
+
+    private static ByteBuf copy(ByteBuf payload, int skipped) {
+        int bytes = payload.readableBytes() - skipped;
+        return payload.alloc()
+                .buffer(bytes, bytes)
+                .writeBytes(payload, payload.readerIndex() + skipped, bytes);
+    }
+
+    private void releaseBudget() {
+        budget.release(reservedBytes);
+        budget.unpin(pinnedBytes);
+        reservedBytes = 0;
+        pinnedBytes = 0;
     }
 
     private void reserve(int bytes) throws AmqpException {
@@ -138,8 +178,7 @@ final class ContentAssembler {
     private AmqpCommand complete(AmqpContent finished) {
         content = null;
         publish = null;
-        budget.release(reservedBytes);
-        reservedBytes = 0;
+        releaseBudget();
         return new AmqpCommand(
                 MethodId.BASIC_PUBLISH, finished.publish(), finished, finished.retainedBytes());
     }
@@ -151,8 +190,7 @@ final class ContentAssembler {
         }
         content = null;
         publish = null;
-        budget.release(reservedBytes);
-        reservedBytes = 0;
+        releaseBudget();
     }
 
     private static AmqpException unexpectedFrame(String message) {

@@ -7,8 +7,13 @@ import io.mainstay.head.amqp.wire.ReplyCode;
 /// connection. Confined to the event loop.
 final class PartialMessageBudget {
 
+    /// A slice keeps its whole receive buffer alive. Beyond this size of such buffers, the parts of
+    /// messages are copied instead.
+    private static final long MAX_PINNED_BYTES = 32 << 20;
+
     private final long maxBytes;
     private long bytes;
+    private long pinnedBytes;
 
     PartialMessageBudget(long maxBytes) {
         this.maxBytes = maxBytes;
@@ -26,5 +31,22 @@ final class PartialMessageBudget {
 
     void release(int size) {
         bytes -= size;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    /// Counts a receive buffer that a partial message retains, unless too many are retained.
+    boolean tryPin(int capacity) {
+        if (pinnedBytes + capacity > MAX_PINNED_BYTES) {
+            return false;
+        }
+        pinnedBytes += capacity;
+        return true;
+    }
+
+    void unpin(int capacity) {
+        pinnedBytes -= capacity;
     }
 }

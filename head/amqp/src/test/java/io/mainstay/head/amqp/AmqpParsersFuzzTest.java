@@ -1,18 +1,16 @@
 package io.mainstay.head.amqp;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.platform.sim.Fuzzer;
-import org.junit.jupiter.api.Test;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.Map;
-import io.mainstay.messaging.message.FieldTableCodec;
 import io.mainstay.messaging.message.FieldTable;
+import io.mainstay.messaging.message.FieldTableCodec;
 import io.mainstay.messaging.message.FieldTableException;
+import io.mainstay.platform.sim.Fuzzer;
+
+import org.junit.jupiter.api.Test;
+
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 
 class AmqpParsersFuzzTest {
 

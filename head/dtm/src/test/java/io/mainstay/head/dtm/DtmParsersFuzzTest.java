@@ -1,15 +1,14 @@
 package io.mainstay.head.dtm;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.platform.sim.Fuzzer;
-import org.junit.jupiter.api.Test;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.Map;
 import io.mainstay.transactions.api.TransactionPolicy;
+
+import org.junit.jupiter.api.Test;
+
+import java.nio.ByteBuffer;
+import java.util.List;
 
 class DtmParsersFuzzTest {
 
@@ -18,7 +17,10 @@ class DtmParsersFuzzTest {
 
     private static void readTransaction(byte[] json) throws InvalidDtmRequestException {
         DtmTransactionRequest.read(
-                DtmJsonObject.parse("body", json), TransactionPolicy.DEFAULT, "", BranchProtocol.HTTP);
+                DtmJsonObject.parse("body", json),
+                TransactionPolicy.DEFAULT,
+                "",
+                BranchProtocol.HTTP);
     }
 
     @Test
@@ -74,7 +76,8 @@ class DtmParsersFuzzTest {
                             () ->
                                     readTransaction(
                                             DtmGrpcConverter.transaction(
-                                                    ProtobufMessage.read(ByteBuffer.wrap(request)))))
+                                                    ProtobufMessage.read(
+                                                            ByteBuffer.wrap(request)))))
                     .isInstanceOf(InvalidDtmRequestException.class);
         }
     }

@@ -1,14 +1,9 @@
 package io.mainstay.head.eureka;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.platform.sim.Fuzzer;
+
 import org.junit.jupiter.api.Test;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.Map;
 
 class EurekaParsersFuzzTest {
 
@@ -61,7 +56,9 @@ class EurekaParsersFuzzTest {
                         "{\"applications\":{\"application\":[{\"name\":\"SHOP\",\"instance\":[%s]}]}}"
                                 .formatted(INSTANCE))
                 .run(500, EurekaPeerCodec::parseApplications);
-        fuzzer("{\"responseList\":[{\"statusCode\":409,\"responseEntity\":%s}]}".formatted(INSTANCE))
+        fuzzer(
+                        "{\"responseList\":[{\"statusCode\":409,\"responseEntity\":%s}]}"
+                                .formatted(INSTANCE))
                 .run(500, EurekaPeerCodec::parseResults);
     }
 }

@@ -82,6 +82,11 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
     }
 
     @Override
+    public boolean isStreaming() {
+        return true;
+    }
+
+    @Override
     public void addHandlers(ChannelPipeline pipeline) {
         secure = pipeline.get(SslHandler.class) != null || pipeline.get(SniHandler.class) != null;
         pipeline.addLast(this);

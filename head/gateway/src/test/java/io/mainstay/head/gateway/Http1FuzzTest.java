@@ -1,21 +1,19 @@
 package io.mainstay.head.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.platform.sim.Fuzzer;
-import org.junit.jupiter.api.Test;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.Map;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
+import io.mainstay.gateway.http.HeaderFields;
 import io.mainstay.head.gateway.http1.BadMessageException;
 import io.mainstay.head.gateway.http1.Http1MessageReader;
 import io.mainstay.head.gateway.http1.RequestHead;
 import io.mainstay.head.gateway.http1.ResponseHead;
-import io.mainstay.gateway.http.HeaderFields;
+import io.mainstay.platform.sim.Fuzzer;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+
+import org.junit.jupiter.api.Test;
+
+import java.nio.charset.StandardCharsets;
 
 /// Fuzzes the HTTP/1.1 reader. However its input is split, it finds the same messages.
 class Http1FuzzTest {

@@ -156,11 +156,28 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
                 new KafkaRequestDecoder(
                         dispatcher.config().maxRequestBytes(),
                         dispatcher.requestMemory(),
-                        () -> roleAuthorizer.currentUser(caller()) != null,
+                        this::isAuthenticated,
                         () -> resume(pipeline.context(this)));
         pipeline.addLast(decoder);
         pipeline.addLast(new ChunkedWriteHandler());
         pipeline.addLast(this);
+    }
+
+    @Override
+    public boolean isAuthenticated() {
+        return caller != null && roleAuthorizer.currentUser(caller) != null;
+    }
+
+    @Override
+    public long incompleteInputBytes() {
+        long bytes = decoder == null ? 0 : decoder.bufferedBytes();
+        if (!waiting.isEmpty() && inFlight.isEmpty() && !admission.isPending()) {
+            // These wait for the client to read earlier responses.
+            for (ByteBuf request : waiting) {
+                bytes += request.readableBytes();
+            }
+        }
+        return bytes;
     }
 
     /// The protocol has no shutdown notice. Clients reconnect to this or another node.

@@ -69,6 +69,11 @@ final class KafkaRequestDecoder extends LengthFieldBasedFrameDecoder {
         return state == State.WAITING || state == State.HANDLING;
     }
 
+    /// The bytes of an incomplete request, unless [RequestMemory] accounts for it.
+    int bufferedBytes() {
+        return actualReadableBytes();
+    }
+
     /// Called when every emitted request has its response.
     void onIdle() {
         if (state == State.HANDLING) {

@@ -1,14 +1,13 @@
 package io.mainstay.head.rabbitmq;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.platform.sim.Fuzzer;
+
 import org.junit.jupiter.api.Test;
-import java.nio.ByteBuffer;
+
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 
 /// Fuzzes the first step of an import, which parses the whole file and changes nothing.
 class DefinitionsFuzzTest {

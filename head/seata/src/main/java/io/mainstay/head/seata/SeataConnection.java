@@ -3,6 +3,7 @@ package io.mainstay.head.seata;
 import io.mainstay.head.tcp.TcpConnection;
 import io.mainstay.transactions.api.BranchCall;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
@@ -31,6 +32,18 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
 
     private static final String REVOKED = "its user was deleted or is no longer authorized";
 
+    /// The limit for a registration after decompression, before its credentials are verified.
+    private static final int MAX_LOGIN_BYTES = 256 << 10;
+
+    /// Decoding pauses while requests of this size, after decompression, have no response.
+    private static final int MAX_IN_FLIGHT_BYTES = 8 << 20;
+
+    /// The heap that a request in flight uses beyond its bytes.
+    private static final int REQUEST_OVERHEAD_BYTES = 512;
+
+    /// Seata's clients always read, so they can be throttled early.
+    private static final int MAX_UNREAD_BYTES = 1 << 20;
+
     private static final int MAX_RESOURCES = 10_000;
 
     private static final int MAX_LOGGED_CHARS = 300;
@@ -54,6 +67,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
     private final @Nullable SeataAddress advertised;
     private final Set<String> ownResources = ConcurrentHashMap.newKeySet();
     private int lastId;
+    private long inFlightBytes;
 
     /// `null` until the client has registered.
     private volatile @Nullable SeataClient client;
@@ -79,6 +93,21 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
     @Override
     public void addHandlers(ChannelPipeline pipeline) {
         pipeline.addLast(this);
+    }
+
+    @Override
+    public boolean isAuthenticated() {
+        return client != null || !login.isRequired();
+    }
+
+    @Override
+    public long incompleteInputBytes() {
+        return actualReadableBytes();
+    }
+
+    @Override
+    public long maxUnreadBytes() {
+        return MAX_UNREAD_BYTES;
     }
 
     @Override
@@ -110,7 +139,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
 
     @Override
     protected @Nullable Object decode(ChannelHandlerContext channel, ByteBuf in) throws Exception {
-        if (SeataFrame.isTooShort(in)) {
+        if (isSaturated() || SeataFrame.isTooShort(in)) {
             return null;
         }
         if (SeataFrame.isTorn(in)) {
@@ -158,7 +187,8 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
                     "serializer %d is not supported: set seata.transport.serialization=seata"
                             .formatted(frame.serializer()));
         }
-        SeataRequest request = SeataRequest.read(ByteBuffer.wrap(body(frame)));
+        byte[] body = body(frame);
+        SeataRequest request = SeataRequest.read(ByteBuffer.wrap(body));
         SeataClient registeredClient = client;
         if (request instanceof SeataRequest.Register register) {
             login.check(
@@ -172,15 +202,60 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
             throw new IllegalArgumentException(
                     "an RM without a token sent a request that only a TM may send");
         } else {
+            int count = request instanceof SeataRequest.Merged merged ? merged.all().size() : 1;
+            int bytes = body.length + count * REQUEST_OVERHEAD_BYTES;
+            inFlightBytes += bytes;
             calls.handle(
                     request,
                     registeredClient,
-                    response -> runOnLoop(() -> write(frame.toResponse(response))));
+                    response -> runOnLoop(() -> respond(channel, frame, bytes, response)));
+            if (isSaturated()) {
+                channel.channel().config().setAutoRead(false);
+            }
         }
     }
 
-    private static byte[] body(SeataFrame frame) {
-        return SeataDecompressor.decompress(frame.compressor(), frame.body(), MAX_FRAME_BYTES);
+    private boolean isSaturated() {
+        return inFlightBytes > MAX_IN_FLIGHT_BYTES;
+    }
+
+    private void respond(
+            ChannelHandlerContext channel, SeataFrame request, int bytes, byte[] response) {
+        write(request.toResponse(response));
+        boolean wasSaturated = isSaturated();
+        inFlightBytes -= bytes;
+        if (wasSaturated && !isSaturated()) {
+            // In a task of its own, because the decoder may be running now.
+            channel.executor().execute(() -> resume(channel));
+        }
+    }
+
+    /// Decodes the frames that are already buffered, and then reads again.
+    private void resume(ChannelHandlerContext channel) {
+        if (!channel.channel().isActive()) {
+            return;
+        }
+        try {
+            channelRead(channel, Unpooled.EMPTY_BUFFER);
+            channel.channel().config().setAutoRead(!isSaturated());
+        } catch (Exception e) {
+            exceptionCaught(channel, e);
+        }
+    }
+
+    /// The superclass would trigger another read, because this decoder emits no messages.
+    @Override
+    public void channelReadComplete(ChannelHandlerContext channel) throws Exception {
+        if (!isSaturated()) {
+            super.channelReadComplete(channel);
+        }
+    }
+
+    private byte[] body(SeataFrame frame) {
+        return SeataDecompressor.decompress(
+                frame.compressor(),
+                frame.body(),
+                isAuthenticated() ? MAX_FRAME_BYTES : MAX_LOGIN_BYTES);
     }
 
     private static SeataAddress remoteAddress(ChannelHandlerContext channel) {

@@ -137,6 +137,10 @@ final class SeataLogin {
                 : "an RM needs an authenticated TM connection from the same host, with the same application id and group";
     }
 
+    boolean isRequired() {
+        return authenticator.isRequired();
+    }
+
     /// Whether this is an RM that a TM on another connection has admitted.
     boolean isRestricted() {
         return rm != null && tm == null;

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 
 /// Tests the wire format of messages, with the field order of Seata's client.
 class SeataMessagesTest {

@@ -1,17 +1,15 @@
 package io.mainstay.head.seata;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.platform.sim.Fuzzer;
-import org.junit.jupiter.api.Test;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.Map;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+
+import org.junit.jupiter.api.Test;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 
 class SeataParsersFuzzTest {
 
@@ -55,7 +53,10 @@ class SeataParsersFuzzTest {
                         .longString("jdbc:x,jdbc:y")
                         .toByteArray();
         byte[] commit =
-                new SeataFields.Writer(SeataMessageType.COMMIT).string(XID).string("").toByteArray();
+                new SeataFields.Writer(SeataMessageType.COMMIT)
+                        .string(XID)
+                        .string("")
+                        .toByteArray();
         byte[] merged =
                 new SeataFields.Writer(SeataMessageType.MERGED)
                         .number(0, 4)
@@ -90,6 +91,8 @@ class SeataParsersFuzzTest {
         Fuzzer.ofText(ROWS)
                 .rejectingWith(IllegalArgumentException.class)
                 .allocating(32 << 20)
-                .run(2_000, input -> LockKeyParser.parse(new String(input, StandardCharsets.UTF_8)));
+                .run(
+                        2_000,
+                        input -> LockKeyParser.parse(new String(input, StandardCharsets.UTF_8)));
     }
 }

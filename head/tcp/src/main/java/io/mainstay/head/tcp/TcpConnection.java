@@ -3,6 +3,9 @@ package io.mainstay.head.tcp;
 import io.netty.channel.ChannelPipeline;
 
 /// One client connection of a binary protocol. Confined to its event loop.
+///
+/// The server limits the memory of every connection with [LoginGuard] and [BufferGuard]. A protocol
+/// supplies what only it knows by overriding [#isAuthenticated] and [#incompleteInputBytes].
 public interface TcpConnection {
 
     /// Adds the protocol's handlers. The TLS handler is already in the pipeline.
@@ -11,4 +14,27 @@ public interface TcpConnection {
     /// Called when the node stops. Notifies the client if the protocol allows it, and closes the
     /// socket promptly.
     void onShutdown();
+
+    /// Whether the client has logged in, or needs no login. Until then it gets little time and
+    /// little memory. Not called again once it has returned true.
+    default boolean isAuthenticated() {
+        return true;
+    }
+
+    /// Returns the buffered input that cannot be handled until the client sends or reads more.
+    /// Called after each read from the socket.
+    default long incompleteInputBytes() {
+        return 0;
+    }
+
+    /// Returns the unread output above which the client's input is not read. The server's own limit
+    /// applies if it is lower. It is high, because some clients do not read while they write.
+    default long maxUnreadBytes() {
+        return Long.MAX_VALUE;
+    }
+
+    /// Whether the connection streams its data with backpressure, and so needs no [BufferGuard].
+    default boolean isStreaming() {
+        return false;
+    }
 }

@@ -236,8 +236,14 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
         if (tls != null) {
             channel.pipeline().addLast(tls.apply(channel.alloc()));
         }
+        if (!connection.isAuthenticated()) {
+            channel.pipeline().addLast(new LoginGuard(name, connection, ConnectionMemory.PROCESS));
+        }
         if (!limits.idleTimeout().isZero()) {
             channel.pipeline().addLast(new IdleTimeoutHandler(limits.idleTimeout().toMillis()));
+        }
+        if (!connection.isStreaming()) {
+            channel.pipeline().addLast(new BufferGuard(name, connection, ConnectionMemory.PROCESS));
         }
         connection.addHandlers(channel.pipeline());
     }

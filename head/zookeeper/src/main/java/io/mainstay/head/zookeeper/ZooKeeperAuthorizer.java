@@ -38,6 +38,10 @@ final class ZooKeeperAuthorizer {
         configured = new Principal(name, Role.SERVICE);
     }
 
+    boolean isLoggedIn() {
+        return configured != null || user.current() != null;
+    }
+
     boolean canRead() {
         return authorize(Action.READ);
     }

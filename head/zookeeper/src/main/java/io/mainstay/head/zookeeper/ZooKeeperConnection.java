@@ -58,7 +58,11 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     /// Max frames that a client may send after its connect request, before it has a session.
     private static final int MAX_FRAMES_BEFORE_SESSION = 10_000;
 
+    /// Reading pauses above this many bytes of such frames.
+    private static final int MAX_BYTES_BEFORE_SESSION = 256 << 10;
+
     private final ZooKeeperHead head;
+    private final ZooKeeperFrameDecoder decoder;
     private final ConnectionInbox inbox = new ConnectionInbox(this::onInboxDrained);
 
     /// Received frames that wait for the session, or for the client to read earlier responses.
@@ -81,6 +85,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     private boolean closing;
     private boolean processing;
     private boolean readOnly;
+    private long bytesBeforeSession;
 
     /// Size of the largest frame written since the channel was last writable. It does not count
     /// against [#MAX_UNREAD_BYTES]: one listing may exceed that although its client reads.
@@ -92,6 +97,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
 
     ZooKeeperConnection(ZooKeeperHead head) {
         this.head = head;
+        this.decoder = new ZooKeeperFrameDecoder(head.coordination().limits().requestBytes());
         this.order =
                 new ReplyOrder(
                         head.clock(),
@@ -103,8 +109,18 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void addHandlers(ChannelPipeline pipeline) {
-        pipeline.addLast(
-                new ZooKeeperFrameDecoder(head.coordination().limits().requestBytes()), this);
+        pipeline.addLast(decoder, this);
+    }
+
+    @Override
+    public boolean isAuthenticated() {
+        return !head.authenticator().isRequired()
+                || (authentication != null && authentication.authorizer().isLoggedIn());
+    }
+
+    @Override
+    public long incompleteInputBytes() {
+        return decoder.bufferedBytes();
     }
 
     @Override
@@ -243,14 +259,22 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         initialize(context);
+        if (session == null && message instanceof ByteBuf frame) {
+            bytesBeforeSession += frame.readableBytes();
+        }
         backlog.add(message);
         processBacklog();
         if (session == null && backlog.size() > MAX_FRAMES_BEFORE_SESSION) {
             close();
-        } else if (order.waitingBytes() > MAX_WAITING_BYTES) {
+        } else if (hasTooMuchInput()) {
             // Pause reading now, without waiting for channelReadComplete.
             updateAutoRead();
         }
+    }
+
+    private boolean hasTooMuchInput() {
+        return order.waitingBytes() > MAX_WAITING_BYTES
+                || bytesBeforeSession > MAX_BYTES_BEFORE_SESSION;
     }
 
     private void processBacklog() {
@@ -319,6 +343,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     /// @param response the connect response
     void onSessionEstablished(SessionOutcome.Open open, ByteBuf response) {
         session = open;
+        bytesBeforeSession = 0;
         lastSentZxid = open.zxid();
         if (!channel().isActive()) {
             response.release();
@@ -327,6 +352,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
         head.connections().bindSession(open.session(), this);
         write(response);
         processBacklog();
+        updateAutoRead();
     }
 
     /// Runs `task` on the event loop, after the tasks queued earlier. Callable from any thread.
@@ -425,9 +451,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
         Channel open = channel();
         stats.outstanding(order.size());
         boolean shouldRead =
-                order.size() < MAX_OUTSTANDING_REQUESTS
-                        && order.waitingBytes() <= MAX_WAITING_BYTES
-                        && open.isWritable();
+                order.size() < MAX_OUTSTANDING_REQUESTS && !hasTooMuchInput() && open.isWritable();
         if (open.config().isAutoRead() != shouldRead) {
             open.config().setAutoRead(shouldRead);
         }

@@ -1,14 +1,14 @@
 package io.mainstay.head.zookeeper;
 
-import io.mainstay.platform.sim.Fuzzer;
-import io.netty.buffer.ByteBufUtil;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.head.zookeeper.wire.JuteReader;
 import io.mainstay.head.zookeeper.wire.MalformedRecordException;
 import io.mainstay.head.zookeeper.wire.OpCode;
 import io.mainstay.head.zookeeper.wire.ZooKeeperFrameDecoder;
+import io.mainstay.platform.sim.Fuzzer;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.ReferenceCountUtil;

@@ -108,17 +108,31 @@ public final class AmqpFrameWriter {
     ///
     /// @param written runs when the write completes or fails; may be `null`
     public void flush(@Nullable Runnable written) {
-        if (chunk == null && written == null) {
+        ByteBuf last = takeUnwritten();
+        if (!last.isReadable() && written == null) {
+            last.release();
             return;
         }
-        ByteBuf last = chunk == null ? Unpooled.EMPTY_BUFFER : chunk;
-        chunk = null;
         bytesOut += last.readableBytes();
         if (written == null) {
             context.writeAndFlush(last);
         } else {
             context.writeAndFlush(last).addListener((ChannelFutureListener) done -> written.run());
         }
+    }
+
+    /// While the client does not read, the chunk stays in use. Otherwise each flush of a few bytes
+    /// would queue a whole chunk.
+    private ByteBuf takeUnwritten() {
+        ByteBuf current = chunk;
+        if (current == null) {
+            return Unpooled.EMPTY_BUFFER;
+        }
+        if (context.channel().isActive() && !context.channel().isWritable()) {
+            return current.readRetainedSlice(current.readableBytes());
+        }
+        chunk = null;
+        return current;
     }
 
     /// Discards unflushed output.

@@ -34,6 +34,11 @@ public final class ZooKeeperFrameDecoder extends ByteToMessageDecoder {
         this.maxFrameBytes = maxFrameBytes;
     }
 
+    /// The bytes of an incomplete frame.
+    public int bufferedBytes() {
+        return actualReadableBytes();
+    }
+
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
         if (bytesToSkip > 0) {

@@ -1,0 +1,120 @@
+package io.mainstay.head.tcp;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/// Limits the memory that only the client can free: input that it has not completed, and output
+/// that it has not read. Confined to the event loop.
+///
+/// - A client with too much unread output is throttled: its socket is not read.
+/// - While all clients together hold too much, the larger ones are closed once they have stalled
+///   for [#STALL_SECONDS]. A client that makes progress is never closed.
+///
+/// The guard sees no messages. It compares two numbers after each read from the socket, and runs a
+/// timer only while the connection is above its allowance.
+final class BufferGuard extends ReadGate {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BufferGuard.class);
+
+    /// The bytes that are not counted; also the min change that counts as progress.
+    static final int ALLOWANCE_BYTES = 64 << 10;
+
+    static final int STALL_SECONDS = 10;
+
+    private final String protocol;
+    private final TcpConnection connection;
+    private final ConnectionMemory memory;
+    private final long maxUnreadBytes;
+    private @Nullable Future<?> timer;
+    private long countedBytes;
+    private long bytesAtLastProgress;
+    private int stalledSeconds;
+
+    BufferGuard(String protocol, TcpConnection connection, ConnectionMemory memory) {
+        this.protocol = protocol;
+        this.connection = connection;
+        this.memory = memory;
+        this.maxUnreadBytes = Math.min(connection.maxUnreadBytes(), memory.maxUnreadBytes());
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        context.fireChannelReadComplete();
+        check(context);
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        check(context);
+        context.fireChannelWritabilityChanged();
+    }
+
+    /// @return the bytes that the connection holds
+    private long check(ChannelHandlerContext context) {
+        Channel channel = context.channel();
+        if (!channel.isActive()) {
+            return 0;
+        }
+        long unread = channel.bytesBeforeWritable();
+        setPaused(context, unread > maxUnreadBytes);
+        long bytes = unread + connection.incompleteInputBytes();
+        if (bytes <= ALLOWANCE_BYTES || Math.abs(bytes - bytesAtLastProgress) >= ALLOWANCE_BYTES) {
+            bytesAtLastProgress = bytes;
+            stalledSeconds = 0;
+        }
+        if (bytes > ALLOWANCE_BYTES && timer == null) {
+            timer = context.executor().schedule(() -> onTimer(context), 1, TimeUnit.SECONDS);
+        }
+        return bytes;
+    }
+
+    private void onTimer(ChannelHandlerContext context) {
+        timer = null;
+        stalledSeconds++;
+        long bytes = check(context);
+        Channel channel = context.channel();
+        // A client cannot complete its input while the protocol applies backpressure.
+        boolean waitsForNode = channel.isWritable() && !channel.config().isAutoRead();
+        if (bytes <= ALLOWANCE_BYTES || waitsForNode) {
+            stalledSeconds = 0;
+            count(0);
+            return;
+        }
+        count(bytes);
+        if (stalledSeconds >= STALL_SECONDS && memory.isExcessive(bytes)) {
+            LOG.warn(
+                    "Disconnecting {} client {}: buffer memory is low, and it has held {} bytes of incomplete requests or unread responses for {} s",
+                    protocol,
+                    channel.remoteAddress(),
+                    bytes,
+                    stalledSeconds);
+            stop();
+            context.close();
+        }
+    }
+
+    private void count(long bytes) {
+        memory.updateHeld(countedBytes, bytes);
+        countedBytes = bytes;
+    }
+
+    private void stop() {
+        if (timer != null) {
+            timer.cancel(false);
+        }
+        count(0);
+    }
+
+    /// Called when the connection has closed.
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        stop();
+    }
+}

@@ -1,0 +1,156 @@
+package io.mainstay.head.tcp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.embedded.EmbeddedChannel;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/// Tests [LoginGuard] and [BufferGuard] in virtual time.
+class ConnectionGuardsTest {
+
+    private static final int MIB = 1 << 20;
+
+    /// Allows 1 MiB before logins, 2 MiB of unread output each, and 8 MiB in total.
+    private final ConnectionMemory memory = new ConnectionMemory(16 * MIB);
+
+    private final class Client implements TcpConnection {
+        final EmbeddedChannel channel = new EmbeddedChannel();
+        boolean authenticated;
+        long incomplete;
+
+        Client(boolean authenticated) {
+            this.authenticated = authenticated;
+            channel.freezeTime();
+            channel.pipeline()
+                    .addLast(
+                            new LoginGuard("test", this, memory),
+                            new BufferGuard("test", this, memory));
+        }
+
+        Client send(int bytes) {
+            incomplete += bytes;
+            channel.writeInbound(Unpooled.wrappedBuffer(new byte[bytes]));
+            return this;
+        }
+
+        boolean isRead() {
+            return channel.config().isAutoRead();
+        }
+
+        @Override
+        public boolean isAuthenticated() {
+            return authenticated;
+        }
+
+        @Override
+        public long incompleteInputBytes() {
+            return incomplete;
+        }
+
+        @Override
+        public void addHandlers(ChannelPipeline pipeline) {}
+
+        @Override
+        public void onShutdown() {}
+    }
+
+    private static void pass(long seconds, Client... clients) {
+        for (int i = 0; i < seconds; i++) {
+            for (Client client : clients) {
+                client.channel.advanceTimeBy(1, TimeUnit.SECONDS);
+                client.channel.runPendingTasks();
+            }
+        }
+    }
+
+    @Test
+    void onlyAClientThatDoesNotLogInIsClosedAtTheDeadline() {
+        Client silent = new Client(false);
+        Client user = new Client(false);
+        user.authenticated = true;
+
+        pass(LoginGuard.TIMEOUT_SECONDS - 1, silent, user);
+        assertThat(silent.send(1).channel.isOpen()).isTrue();
+        pass(1, silent, user);
+
+        assertThat(silent.channel.isOpen()).isFalse();
+        assertThat(user.channel.isOpen()).isTrue();
+    }
+
+    @Test
+    void inputBehindTheCredentialsWaitsForTheLogin() {
+        Client client = new Client(false).send(LoginGuard.MAX_BYTES);
+        client.channel.config().setAutoRead(true);
+        assertThat(client.isRead()).isFalse();
+
+        client.authenticated = true;
+        client.channel.flush();
+
+        assertThat(client.send(4 * MIB).isRead()).isTrue();
+        assertThat(client.channel.pipeline().get(LoginGuard.class)).isNull();
+    }
+
+    @Test
+    void clientsWithoutLoginShareALimitThatSparesOrdinaryLogins() {
+        List<Client> crowd =
+                Stream.generate(() -> new Client(false).send(MIB / 4)).limit(6).toList();
+
+        assertThat(crowd)
+                .extracting(client -> client.channel.isOpen())
+                .containsExactly(true, true, true, true, false, false);
+        assertThat(new Client(false).send(LoginGuard.ALLOWANCE_BYTES).channel.isOpen()).isTrue();
+        crowd.getFirst().channel.close();
+        assertThat(new Client(false).send(MIB / 4).channel.isOpen()).isTrue();
+    }
+
+    @Test
+    void aClientThatDoesNotReadIsThrottledUntilItDoes() {
+        Client client = new Client(true);
+        client.channel.write(Unpooled.wrappedBuffer(new byte[MIB]));
+        assertThat(client.send(1).isRead()).isTrue();
+
+        client.channel.write(Unpooled.wrappedBuffer(new byte[2 * MIB]));
+        client.send(1).channel.config().setAutoRead(true);
+        assertThat(client.isRead()).isFalse();
+
+        client.channel.flush();
+        assertThat(client.isRead()).isTrue();
+    }
+
+    @Test
+    void aStalledClientIsKeptWhileMemoryIsPlentiful() {
+        Client stalled = new Client(true).send(7 * MIB);
+
+        pass(10 * BufferGuard.STALL_SECONDS, stalled);
+
+        assertThat(stalled.channel.isOpen()).isTrue();
+    }
+
+    @Test
+    void underPressureOnlyLargeClientsThatStallAreClosed() {
+        Client stalled = new Client(true).send(9 * MIB);
+        Client small = new Client(true).send(MIB / 4);
+        Client progressing = new Client(true).send(9 * MIB);
+        Client backpressured = new Client(true).send(9 * MIB);
+        backpressured.channel.config().setAutoRead(false);
+
+        for (int second = 0; second < BufferGuard.STALL_SECONDS; second++) {
+            assertThat(stalled.send(1).channel.isOpen()).isTrue();
+            progressing.send(BufferGuard.ALLOWANCE_BYTES / 2);
+            pass(1, small, progressing, backpressured, stalled);
+        }
+
+        assertThat(List.of(stalled, small, progressing, backpressured))
+                .extracting(client -> client.channel.isOpen())
+                .containsExactly(false, true, true, true);
+        progressing.channel.close();
+        assertThat(memory.isExcessive(Long.MAX_VALUE)).isFalse();
+    }
+}
