@@ -1,5 +1,7 @@
 package io.mainstay.head.http.router;
 
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 import tools.jackson.core.JacksonException;
@@ -190,9 +192,9 @@ public final class JsonRequestBody {
         return new BadRequestException(name, name + " has an invalid value: " + display, allowed);
     }
 
-    /// Returns an object's strings, numbers and booleans as strings.
-    public SortedMap<String, String> scalarMap(String name) throws BadRequestException {
-        SortedMap<String, String> strings = new TreeMap<>();
+    /// Returns an object's strings, numbers and booleans as strings, in the order of the request.
+    public SequencedMap<String, String> scalarMap(String name) throws BadRequestException {
+        SequencedMap<String, String> strings = new LinkedHashMap<>();
         for (Map.Entry<String, JsonNode> pair : object(name).properties()) {
             if (!pair.getValue().isValueNode()) {
                 throw invalidValue(
