@@ -1,5 +1,7 @@
 package io.mainstay.access.api;
 
+import io.mainstay.platform.real.SystemClock;
+import io.mainstay.platform.Clock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,6 +17,13 @@ public final class AuditLog {
     /// Limit on the description of a denied request, whose names the client chooses.
     private static final int MAX_DENIED_CHARS = 500;
 
+    /// The logger is shared by the whole process, so its limit does not use a node's clock.
+    private static final Clock CLOCK = new SystemClock();
+
+    private static final DenialRateLimiter DENIALS =
+            new DenialRateLimiter(
+                    count -> LOG.info("Denials not recorded because of the rate limit: {}", count));
+
     private AuditLog() {}
 
     /// @param user empty for an anonymous caller
@@ -28,13 +37,21 @@ public final class AuditLog {
         }
     }
 
-    /// Records a request that was not authorized.
+    /// Records a request that was not authorized, within the limits of [DenialRateLimiter].
     public static void denied(String user, String action, String reason) {
         // Filters on the audit log match on "Refused".
-        log(
-                user,
-                action.substring(0, Math.min(action.length(), MAX_DENIED_CHARS)),
-                "Refused: " + reason);
+        logLimited(user, action, "Refused: " + reason);
+    }
+
+    /// Like [#log], for a failure that a client can repeat at will. Counts as a denial.
+    public static void logLimited(String user, String action, String outcome) {
+        if (DENIALS.tryAcquire(user, CLOCK.nanoTime())) {
+            log(user, truncate(action), truncate(outcome));
+        }
+    }
+
+    private static String truncate(String text) {
+        return text.substring(0, Math.min(text.length(), MAX_DENIED_CHARS));
     }
 
     /// Replaces control characters, so that a name cannot forge a log line.
