@@ -125,6 +125,11 @@ export class Live {
     return this.session?.role === "ADMIN" || this.session?.role === "OPERATOR";
   }
 
+  /** Whether the user may change topics and transactions, which are in the namespace `default`. */
+  get canWriteDefault(): boolean {
+    return this.canWrite && this.home === "default";
+  }
+
   /** Whether messaging requires authentication and no user is signed in. */
   get needsUser(): boolean {
     return this.session !== null && this.session.users && this.session.user === "";

@@ -3,6 +3,7 @@ import { link, linkBack, setViewParams, useHashLocation } from "./hash-router";
 import { Dialog, errorMessage } from "./dialog";
 import { Field, textOf } from "./forms";
 import { ago, count, dateTime } from "./format";
+import { live } from "./live";
 import { usePolled } from "./polling";
 import { Search, onRowKeyDown } from "./search";
 import { Text } from "./text";
@@ -206,12 +207,12 @@ function Actions({ of, changed }: { of: TransactionDetails; changed: () => void 
   return (
     <>
       <div class="buttons mending">
-        {of.heldUp && (
+        {live.canWriteDefault && of.heldUp && (
           <button type="button" class="primary" onClick={() => void retry()}>
             Retry now
           </button>
         )}
-        {of.status !== "aborting" && of.mode !== "message" && of.mode !== "workflow" && (
+        {live.canWriteDefault && of.status !== "aborting" && of.mode !== "message" && of.mode !== "workflow" && (
           <button type="button" class="danger" onClick={() => setOpenDialog(true)}>
             Roll back…
           </button>
@@ -281,7 +282,7 @@ function Calls({ of, changed }: { of: TransactionDetails; changed: () => void })
                   <span class={statusClass(each)}>{STATES[each.state]}</span>{" "}
                   {each.nextMs !== undefined && <span class="faint">retry in {ago(Math.max(0, each.nextMs - now))}</span>}
                   {each.endedMs !== undefined && <span class="faint">{dateTime(each.endedMs)}</span>}
-                  {(each.state === "paused" || each.state === "parked") && (
+                  {live.canWriteDefault && (each.state === "paused" || each.state === "parked") && (
                     <button type="button" class="inline" onClick={() => setSkipped(each)}>
                       Skip…
                     </button>

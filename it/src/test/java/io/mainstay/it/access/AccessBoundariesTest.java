@@ -73,6 +73,9 @@ class AccessBoundariesTest {
         node.createUser("viewer", "VIEWER");
         node.createUser("shop", "SERVICE");
         node.permit("shop");
+        node.createUser("operator", "OPERATOR");
+        node.createUser("of-team-a", "OPERATOR", "team-a");
+        node.createUser("of-default", "OPERATOR", "default", "team-a");
     }
 
     @AfterAll
@@ -319,6 +322,7 @@ class AccessBoundariesTest {
                     .doesNotContain("swordfish");
             assertThat(node.http("shop", "dtm", "GET", path, "").body()).contains("swordfish");
         }
+        assertThat(api("viewer", "GET /transactions/headers", "", 200)).doesNotContain("swordfish");
     }
 
     @Test
@@ -349,5 +353,169 @@ class AccessBoundariesTest {
                                         message.formatted("salaries"))
                                 .body())
                 .contains("not authorized");
+    }
+
+    /// Sends an admin API request, checks its status and returns the body of its response.
+    private static String api(String user, String request, String json, int status)
+            throws Exception {
+        String[] parts = request.split(" ", 2);
+        var response = node.http(user, "http", parts[0], "/api/v1" + parts[1], json);
+        assertThat(response.status())
+                .as("%s as %s: %s", request, user, response.body())
+                .isEqualTo(status);
+        return response.body();
+    }
+
+    @Test
+    void aBoundOperatorCannotDeleteTopicsOrStopTransactions() throws Exception {
+        createTopics("kept");
+        node.asRoot(
+                "dtm",
+                "POST",
+                "/api/dtmsvr/prepare",
+                "{'gid':'running','trans_type':'tcc','timeout_to_fail':600}");
+
+        api("of-team-a", "DELETE /messaging/topics/kept", "", 403);
+        api("of-team-a", "PUT /messaging/groups/g/topics/kept", "{'to':'latest'}", 403);
+        api("of-team-a", "POST /transactions/running/stop", "{'reason':'test'}", 403);
+
+        api("of-default", "DELETE /messaging/topics/kept", "", 200);
+        api("of-default", "POST /transactions/running/stop", "{'reason':'test'}", 200);
+    }
+
+    @Test
+    void kafkaAclsApplyToBoundOperatorsOnTheAdminApi() throws Exception {
+        createTopics("payroll");
+        String records = "GET /messaging/topics/payroll/partitions/0/records";
+        api("of-default", records, "", 200);
+        allowRead("someone", ResourceType.TOPIC, "payroll");
+
+        api("of-default", records, "", 403);
+        api("of-default", "PUT /messaging/groups/g/topics/payroll", "{'to':'latest'}", 403);
+        assertThat(api("operator", records, "", 200)).contains("first");
+
+        allowRead("of-default", ResourceType.TOPIC, "payroll");
+        api("of-default", records, "", 200);
+        api("of-default", "PUT /messaging/topics/payroll", "{'partitions':2}", 403);
+        api(
+                "of-default",
+                "PUT /messaging/topics/payroll",
+                "{'settings':{'retention.ms':'1000'}}",
+                403);
+        api("of-default", "DELETE /messaging/topics/payroll", "", 403);
+    }
+
+    @Test
+    void aBoundOperatorReadsOnlyTheMessagesThatItsPermissionsAllow() throws Exception {
+        createTopics("a-topic");
+        api(ROOT, "PUT /messaging/queues/a-work", "", 200);
+        api(ROOT, "PUT /messaging/queues/b-work", "", 200);
+        api(
+                ROOT,
+                "PUT /messaging/queues/a-topic",
+                "{'arguments':{'x-queue-type':'stream','x-topic':'a-topic'}}",
+                200);
+        api(ROOT, "PUT /messaging/permissions/of-team-a", "{'read':'^a-'}", 200);
+
+        api("of-team-a", "GET /messaging/queues/a-work/messages", "", 200);
+        api("of-team-a", "GET /messaging/queues/a-topic/messages", "", 403);
+        api("of-team-a", "GET /messaging/queues/b-work/messages", "", 403);
+        api("of-team-a", "DELETE /messaging/queues/b-work/messages", "", 403);
+        api("of-team-a", "POST /messaging/queues/b-work/move", "{'target':'a-work'}", 403);
+        api(
+                "of-team-a",
+                "POST /messaging/bindings",
+                "{'source':'amq.fanout','destination':'a-work'}",
+                403);
+        api("operator", "GET /messaging/queues/b-work/messages", "", 200);
+    }
+
+    @Test
+    void aBoundUserReadsOnlyTheCachesOfItsNamespaces() throws Exception {
+        for (String cache : List.of("prices", "team-a:prices", "team-b:prices")) {
+            String entry = " /coordination/caches/" + cache + "/tea";
+            api("shop", "PUT" + entry, "{'value':'3'}", 200);
+            int status = cache.startsWith("team-a") ? 200 : 403;
+            api("of-team-a", "GET" + entry, "", status);
+            api("of-team-a", "POST" + entry, "", status);
+        }
+        // Caches are stored as znodes.
+        String znode = "GET /coordination/znodes?path=/mainstay/cache/prices/tea";
+        api("operator", znode, "", 200);
+        api("of-team-a", znode, "", 403);
+    }
+
+    @Test
+    void aBoundOperatorChangesOnlyRoutesToItsNamespaces() throws Exception {
+        String route = "{'uri':'lb://shop','metadata':{'%s':'%s'}}";
+        String own = route.formatted("namespace", "team-a");
+        String withTeamB =
+                api(ROOT, "PUT /gateway/routes/b", route.formatted("namespace", "team-b"), 200);
+        String rollback =
+                "POST /gateway/versions/"
+                        + withTeamB.replaceFirst("(?s).*\"revision\":(\\d+).*", "$1");
+        String file =
+                "{'spring':{'cloud':{'gateway':{'routes':[{'id':'c','uri':'lb://shop','predicates':['Path=/c'],'metadata':{'namespace':'%s'}}]}}}}";
+
+        for (String user : List.of("of-team-a", "of-default")) {
+            api(user, "PUT /gateway/routes/a", own, 200);
+            api(user, "PUT /gateway/routes/a", route.formatted("namespace", "team-b"), 403);
+            // Metadata names are relaxed, as in Spring.
+            api(user, "PUT /gateway/routes/a", route.formatted("Name-Space", "team-b"), 403);
+            api(user, "PUT /gateway/routes/b", own, 403);
+            api(user, "DELETE /gateway/routes/b", "", 403);
+            api(user, "POST /gateway/import?add=true", file.formatted("team-b"), 403);
+            api(user, "POST /gateway/import", file.formatted("team-a"), 403);
+        }
+        api("of-team-a", "POST /gateway/import?add=true", file.formatted("team-a"), 200);
+        api(ROOT, "DELETE /gateway/routes/b", "", 200);
+        api("of-default", rollback, "", 403);
+        api("operator", rollback, "", 200);
+    }
+
+    @Test
+    void znodeAclsApplyToViewersAndBoundOperatorsOnTheAdminApi() throws Exception {
+        String owner = "{'scheme':'digest','id':'ann:c2VjcmV0'}";
+        String anyoneReads = "{'scheme':'world','id':'anyone','permissions':1}";
+        String znode = " /coordination/znodes?path=";
+        String export = "POST /coordination/znodes/export";
+        api(ROOT, "PUT" + znode + "/private", "{'text':'x','access':[%s]}".formatted(owner), 200);
+        api(
+                ROOT,
+                "PUT" + znode + "/notice",
+                "{'text':'hello','access':[%s,%s]}".formatted(owner, anyoneReads),
+                200);
+        api("of-default", "PUT" + znode + "/plain", "{'text':'x'}", 200);
+
+        for (String user : List.of("viewer", "of-default")) {
+            api(user, "GET" + znode + "/private", "", 403);
+            assertThat(api(user, "GET" + znode + "/notice", "", 200))
+                    .contains("hello", "ann:x")
+                    .doesNotContain("c2VjcmV0");
+            api(user, export, "{'path':'/'}", 403);
+            api(user, export, "{'path':'/notice'}", 403);
+            api(user, export, "{'path':'/plain'}", 200);
+            api(user, "PUT" + znode + "/notice", "{'text':'changed'}", 403);
+            api(user, "POST /coordination/znodes/import", "{}", 403);
+        }
+        api("of-team-a", "DELETE" + znode + "/plain", "", 403);
+        assertThat(api("operator", "GET" + znode + "/private", "", 200)).contains("c2VjcmV0");
+        assertThat(api("operator", export, "{'path':'/private'}", 200)).contains("c2VjcmV0");
+    }
+
+    @Test
+    void aBoundViewerCanLoadTheListsOfTheConsole() throws Exception {
+        node.createUser("bound-viewer", "VIEWER", "team-a");
+        String paths =
+                """
+                session overview history access cluster registry/namespaces registry/protection
+                registry/services?namespace=team-a messaging/vhosts messaging/queues
+                messaging/exchanges messaging/bindings messaging/policies messaging/connections
+                messaging/topics messaging/groups coordination/znodes coordination/locks
+                coordination/counters coordination/caches coordination/sessions gateway/routes
+                gateway/versions transactions jobs""";
+        for (String path : paths.split("\\s+", -1)) {
+            api("bound-viewer", "GET /" + path, "", 200);
+        }
     }
 }

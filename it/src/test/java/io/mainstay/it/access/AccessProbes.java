@@ -135,6 +135,8 @@ final class AccessProbes {
     AccessProbes(SecuredNode node) throws Exception {
         this.node = node;
         node.asRoot("rabbitmq", "PUT", "/api/vhosts/other", "");
+        node.asRoot("http", "PUT", "/api/v1/messaging/queues/held", "");
+        node.asRoot("http", "PUT", "/api/v1/messaging/queues/held?vhost=other", "");
         try (Admin admin = node.kafkaAdmin(ROOT);
                 KafkaProducer<String, String> producer = node.producer(ROOT)) {
             for (String topic : List.of(OPEN.topic(), GUARDED.topic())) {
@@ -178,6 +180,62 @@ final class AccessProbes {
                                         .setInstanceId("none"))
                         .build();
         return List.of(
+                admin("read the overview", "GET", "/overview", ""),
+                admin("list users", "GET", "/users", ""),
+                admin("list services in `default`", "GET", "/registry/services", ""),
+                admin(
+                        "list services in `team-a`",
+                        "GET",
+                        "/registry/services?namespace=team-a",
+                        ""),
+                admin("list queues", "GET", "/messaging/queues", ""),
+                admin(
+                        "read messages, with permissions",
+                        "GET",
+                        "/messaging/queues/held/messages",
+                        ""),
+                admin(
+                        "read messages, without permissions",
+                        "GET",
+                        "/messaging/queues/held/messages?vhost=other",
+                        ""),
+                admin("list topics", "GET", "/messaging/topics", ""),
+                admin("create or change a topic", "PUT", "/messaging/topics/managed", "{}"),
+                admin("read records", "GET", "/messaging/topics/open/partitions/0/records", ""),
+                admin("read a znode", "GET", "/coordination/znodes?path=/open", ""),
+                admin(
+                        "read a znode whose ACL names others",
+                        "GET",
+                        "/coordination/znodes?path=/guarded",
+                        ""),
+                admin("change a znode", "PUT", "/coordination/znodes?path=/open", "{'text':'x'}"),
+                admin(
+                        "use a lock or counter",
+                        "POST",
+                        "/coordination/counters/visits",
+                        "{'add':1}"),
+                admin("use a cache", "PUT", "/coordination/caches/prices/tea", "{'value':'3'}"),
+                admin(
+                        "use a cache named `team-a:…`",
+                        "PUT",
+                        "/coordination/caches/team-a:prices/tea",
+                        "{'value':'3'}"),
+                admin("list transactions", "GET", "/transactions", ""),
+                admin(
+                        "change a job",
+                        "PUT",
+                        "/jobs/yearly",
+                        "{'schedule':'0 0 1 1 *','target':'queue:///held'}"),
+                admin(
+                        "route to a service in `default`",
+                        "PUT",
+                        "/gateway/routes/shop",
+                        "{'uri':'lb://shop'}"),
+                admin(
+                        "route to a service in `team-a`",
+                        "PUT",
+                        "/gateway/routes/own",
+                        "{'uri':'lb://shop','metadata':{'namespace':'team-a'}}"),
                 new Probe(
                         "Eureka",
                         "discover in `default`",
@@ -266,6 +324,10 @@ final class AccessProbes {
                         http("dtm", "GET", "/api/dtmsvr/resetCronTime", "")),
                 new Probe("dtm over gRPC", "begin a transaction", this::newGid),
                 new Probe("Seata", "begin a transaction", this::beginSeata));
+    }
+
+    private Probe admin(String action, String method, String path, String json) {
+        return new Probe("Admin API", action, http("http", method, "/api/v1" + path, json));
     }
 
     private Request http(String listener, String method, String path, String json) {

@@ -1,7 +1,8 @@
 package io.mainstay.access.api;
 
-import io.mainstay.platform.real.SystemClock;
 import io.mainstay.platform.Clock;
+import io.mainstay.platform.real.SystemClock;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -77,11 +77,24 @@ public final class Authorizer {
                 : Decision.DENIED_BY_NAMESPACE;
     }
 
-    /// Bound applications rely on these, because their own namespaces have no znodes or locks.
+    /// Returns whether a resource in `default` allows an action to users of every namespace. Their
+    /// own namespaces have no znodes, locks or jobs, and the console shows the whole cluster.
     private static boolean isSharedByNamespaces(Action action, Resource resource) {
         ResourceType type = resource.type();
         return resource.namespace().equals(Resource.DEFAULT_NAMESPACE)
-                && ((type == ResourceType.ZNODE && action == Action.READ)
-                        || (type == ResourceType.LOCK && action == Action.WRITE));
+                && switch (action) {
+                    case READ -> type == ResourceType.ZNODE;
+                    case WRITE -> type == ResourceType.LOCK;
+                    case MONITOR -> type != ResourceType.SERVICE;
+                    case OPERATE -> type == ResourceType.JOB;
+                    case MESSAGE, ADMINISTER, BYPASS_ACLS -> false;
+                };
+    }
+
+    /// Returns whether the principal operates the whole cluster: an admin, or an unbound operator.
+    /// On the admin API, ACLs and permissions in virtual hosts do not restrict such a principal.
+    public static boolean isClusterOperator(Principal principal) {
+        return principal.namespaces().isEmpty()
+                && isAllowed(principal, Action.OPERATE, Resource.CLUSTER);
     }
 }

@@ -8,7 +8,7 @@ import java.util.Locale;
 /// @param name empty for all resources of the type in the namespace
 public record Resource(ResourceType type, String namespace, String name) {
 
-    /// The namespace of topics, consumer groups, znodes, locks, transactions, jobs and routes.
+    /// The namespace of topics, consumer groups, znodes, locks, transactions and jobs.
     public static final String DEFAULT_NAMESPACE = "default";
 
     public static final Resource CLUSTER = global(ResourceType.CLUSTER, "");

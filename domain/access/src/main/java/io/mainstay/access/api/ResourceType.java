@@ -15,6 +15,8 @@ public enum ResourceType {
     ZNODE,
     /// A lock or counter of the admin API.
     LOCK,
+    /// A shared cache of the admin API.
+    CACHE,
     /// A global transaction.
     TRANSACTION,
     JOB,

@@ -3,13 +3,15 @@ package io.mainstay.access.api;
 import static io.mainstay.access.api.DenialRateLimiter.MAX_PER_USER;
 import static io.mainstay.access.api.DenialRateLimiter.MAX_TOTAL;
 import static io.mainstay.access.api.DenialRateLimiter.WINDOW_NANOS;
+
 import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
 
 class DenialRateLimiterTest {
 
@@ -17,7 +19,9 @@ class DenialRateLimiterTest {
     private final DenialRateLimiter limiter = new DenialRateLimiter(reported::add);
 
     private long recorded(int denials, IntFunction<String> user, long nowNanos) {
-        return IntStream.range(0, denials).filter(i -> limiter.tryAcquire(user.apply(i), nowNanos)).count();
+        return IntStream.range(0, denials)
+                .filter(i -> limiter.tryAcquire(user.apply(i), nowNanos))
+                .count();
     }
 
     @Test

@@ -96,7 +96,7 @@ final class AdminCalls implements Handler<HttpServerRequest> {
                     hosts.describeAllowedHosts() + ", and the host in http.public-url");
         } else if (route == null && console.serve(request)) {
             return;
-        } else if (route != null && route.permission() == AdminPermission.OPEN) {
+        } else if (route != null && route.permission().isOpen()) {
             authorize(request, Principal.ANONYMOUS, false, route, parts);
         } else {
             authenticate(request, route, parts);
@@ -161,18 +161,6 @@ final class AdminCalls implements Handler<HttpServerRequest> {
             sendNoRoute(request, parts);
         } else if (principal.name().isEmpty() && requiresUser(route, parts)) {
             challenge(request, 401, AUTH_REQUIRED_MESSAGE);
-        } else if (!route.permission().isGrantedTo(principal.role())) {
-            AdminJson.sendError(
-                    request,
-                    403,
-                    "role",
-                    "user '%s' with role %s is not authorized for %s %s"
-                            .formatted(
-                                    principal.displayName(),
-                                    principal.role(),
-                                    request.method(),
-                                    route.path()),
-                    route.permission().grantedRoles());
         } else {
             List<String> pathParams = route.match(parts);
             invoke(
@@ -195,18 +183,9 @@ final class AdminCalls implements Handler<HttpServerRequest> {
     }
 
     private static void invoke(AdminRoute route, AdminRequest request) {
-        Principal principal = request.principal();
         try {
-            if (!route.permission().isNamespaceScoped()
-                    || route.permission().appliesIn(principal, request.namespace())) {
+            if (route.permission().authorize(request)) {
                 route.handler().run(request);
-            } else {
-                request.respondError(
-                        403,
-                        "namespace",
-                        "user '%s' is not authorized for namespace '%s'"
-                                .formatted(principal.displayName(), request.namespace()),
-                        "namespace=" + String.join(", ", principal.namespaces()));
             }
         } catch (BadRequestException invalid) {
             request.reject(invalid);

@@ -2,7 +2,11 @@ package io.mainstay.head.http;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessLimits;
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.AuditLog;
+import io.mainstay.access.api.Authorizer;
 import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.UserInfo;
 import io.mainstay.access.api.VerificationResult;
 import io.mainstay.head.base.GuestRule;
@@ -40,7 +44,7 @@ final class ConsoleSessionCalls {
                 new AdminRoute(
                         HttpMethod.GET,
                         PATH,
-                        AdminPermission.READ,
+                        AdminPermission.MONITOR_CLUSTER,
                         ResponseType.of(SessionJson.class),
                         this::show),
                 new AdminRoute(
@@ -89,8 +93,8 @@ final class ConsoleSessionCalls {
         switch (verification) {
             case VerificationResult.Granted(var identity) -> openSession(request, identity.name());
             case VerificationResult.Denied denied -> {
-                AdminAuditLog.log(
-                        Principal.ANONYMOUS,
+                AuditLog.logLimited(
+                        Principal.ANONYMOUS.name(),
                         "sign-in as " + name + " from " + request.http().remoteAddress(),
                         "rejected");
                 request.respondError(401, "credentials", "user or password is wrong", "");
@@ -115,7 +119,8 @@ final class ConsoleSessionCalls {
                 || (guest && proxied)
                 || !GuestRule.isAllowed(name, RemoteAddresses.of(request.http()))) {
             request.respondError(401, "credentials", "user or password is wrong", "");
-        } else if (!AdminPermission.READ.isGrantedTo(user.role())) {
+        } else if (!Authorizer.authorize(user.principal(), Action.MONITOR, Resource.CLUSTER)
+                .isAllowed()) {
             request.respondError(
                     403,
                     "role",
@@ -124,7 +129,7 @@ final class ConsoleSessionCalls {
                             + "' with role "
                             + user.role()
                             + " is not authorized to sign in to the console",
-                    AdminPermission.READ.grantedRoles());
+                    AdminPermission.rolesFor(Action.MONITOR));
         } else {
             sessions.open(request.http(), user);
             Principal principal = new Principal(name, user.role(), user.namespaces());

@@ -2,13 +2,20 @@ package io.mainstay.head.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.access.api.Action;
+import io.mainstay.head.http.router.AdminRoute;
+import io.vertx.core.http.HttpMethod;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Predicate;
 
 /// Checks which routes each role can call, and the status when it cannot. All cases share one node,
 /// because password hashing is deliberately slow.
@@ -27,6 +34,36 @@ class AdminRolePermissionsTest {
         api.close();
     }
 
+    @Test
+    void everyRouteDeclaresAnActionExceptProbesAndSignIn() {
+        assertThat(routes(route -> route.permission().action() == null))
+                .containsExactlyInAnyOrder(
+                        "GET /livez",
+                        "GET /readyz",
+                        "POST /api/v1/session",
+                        "DELETE /api/v1/session");
+    }
+
+    @Test
+    void routesThatAViewerMayCallChangeOnlyItsOwnPassword() {
+        assertThat(
+                        routes(
+                                route ->
+                                        route.permission().action() == Action.MONITOR
+                                                && !route.method().equals(HttpMethod.GET)))
+                .containsExactlyInAnyOrder(
+                        "PUT /api/v1/users/{user}/password",
+                        "POST /api/v1/coordination/znodes/export",
+                        "POST /api/v1/gateway/explain");
+    }
+
+    private static List<String> routes(Predicate<AdminRoute> filter) {
+        return api.routes().stream()
+                .filter(filter)
+                .map(route -> route.method() + " " + route.path())
+                .toList();
+    }
+
     @ParameterizedTest
     @CsvSource({
         "GET, /overview, 403, 200, 200",
@@ -37,6 +74,7 @@ class AdminRolePermissionsTest {
         "GET, /openapi.yaml, 403, 200, 200",
         "GET, /session, 403, 200, 200",
         "GET, /registry/services, 403, 200, 200",
+        "GET, /registry/services?namespace=, 400, 400, 400",
         "GET, /registry/services/A, 403, 404, 404",
         "GET, /registry/instances/A/a, 403, 404, 404",
         "GET, /registry/protection, 403, 200, 200",

@@ -57,7 +57,7 @@ final class AccessCalls {
                 new AdminRoute(
                         HttpMethod.GET,
                         PATH,
-                        AdminPermission.READ,
+                        AdminPermission.MONITOR_CLUSTER,
                         ResponseType.of(AccessJson.class),
                         this::show),
                 new AdminRoute(

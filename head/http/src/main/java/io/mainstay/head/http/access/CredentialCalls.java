@@ -1,9 +1,12 @@
 package io.mainstay.head.http.access;
 
 import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.AuditLog;
+import io.mainstay.access.api.Authorizer;
+import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.UserInfo;
 import io.mainstay.access.api.VerificationResult;
-import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
@@ -34,7 +37,7 @@ final class CredentialCalls {
                 new AdminRoute(
                         HttpMethod.PUT,
                         USER + "/password",
-                        AdminPermission.READ,
+                        AdminPermission.MONITOR_CLUSTER,
                         ResponseType.of(ChangedUserJson.class),
                         this::changePassword),
                 new AdminRoute(
@@ -55,14 +58,16 @@ final class CredentialCalls {
     /// one.
     private void changePassword(AdminRequest request) {
         String name = request.pathParam(0);
-        boolean admin = AdminPermission.ADMINISTER.isGrantedTo(request.principal().role());
+        boolean admin =
+                Authorizer.isAllowed(request.principal(), Action.ADMINISTER, Resource.CLUSTER);
         if (!admin && !request.principal().name().equals(name)) {
+            AuditLog.denied(request.principal().name(), "new password of " + name, "another user");
             request.respondError(
                     403,
                     "role",
                     request.principal().displayName()
                             + " is not authorized to change another user's password",
-                    AdminPermission.ADMINISTER.grantedRoles());
+                    AdminPermission.rolesFor(Action.ADMINISTER));
             return;
         }
         request.readBody(
@@ -94,7 +99,8 @@ final class CredentialCalls {
         switch (verification) {
             case VerificationResult.Granted granted -> setPassword(request, name, password);
             case VerificationResult.Denied denied -> {
-                AdminAuditLog.log(request.principal(), "new password of " + name, "rejected");
+                AuditLog.logLimited(
+                        request.principal().name(), "new password of " + name, "rejected");
                 request.respondError(403, "credentials", "the current password is wrong", "");
             }
             case VerificationResult.NotCached unsure -> respondBusy(request);

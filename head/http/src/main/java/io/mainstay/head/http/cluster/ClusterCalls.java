@@ -57,7 +57,7 @@ final class ClusterCalls {
                 new AdminRoute(
                         HttpMethod.GET,
                         PATH,
-                        AdminPermission.READ,
+                        AdminPermission.MONITOR_CLUSTER,
                         ResponseType.of(ClusterJson.class),
                         request ->
                                 withCluster(
@@ -65,7 +65,7 @@ final class ClusterCalls {
                 new AdminRoute(
                         HttpMethod.GET,
                         NODE + "/may-stop",
-                        AdminPermission.READ,
+                        AdminPermission.MONITOR_CLUSTER,
                         ResponseType.of(MayStopJson.class),
                         request ->
                                 withCluster(
@@ -78,7 +78,7 @@ final class ClusterCalls {
                 new AdminRoute(
                         HttpMethod.GET,
                         NODE + "/removal",
-                        AdminPermission.READ,
+                        AdminPermission.MONITOR_CLUSTER,
                         ResponseType.of(RemovalJson.class),
                         request ->
                                 withCluster(
@@ -131,7 +131,7 @@ final class ClusterCalls {
                 new AdminRoute(
                         HttpMethod.GET,
                         NODE + "/replacement",
-                        AdminPermission.READ,
+                        AdminPermission.MONITOR_CLUSTER,
                         ResponseType.of(ReplacementJson.class),
                         request ->
                                 withCluster(
@@ -162,7 +162,7 @@ final class ClusterCalls {
                 new AdminRoute(
                         HttpMethod.GET,
                         PATH + "/copies",
-                        AdminPermission.READ,
+                        AdminPermission.MONITOR_CLUSTER,
                         ResponseType.of(ReplicaPlanJson.class),
                         this::showReplicaPlan),
                 new AdminRoute(

@@ -2,7 +2,6 @@ package io.mainstay.head.http.coordination;
 
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.LockRequest;
-import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.ResponseType;
@@ -23,13 +22,13 @@ final class BarrierCalls {
                 factory.route(
                         HttpMethod.PUT,
                         "barriers/{barrier}",
-                        AdminPermission.LOCK,
+                        CoordinationPermissions.USE_LOCKS,
                         ResponseType.of(GrantedJson.class),
                         this::enterBarrier),
                 factory.route(
                         HttpMethod.DELETE,
                         "barriers/{barrier}",
-                        AdminPermission.LOCK,
+                        CoordinationPermissions.USE_LOCKS,
                         ResponseType.of(ReleasedJson.class),
                         (request, coordination) ->
                                 PrefixedLocks.release(

@@ -2,7 +2,6 @@ package io.mainstay.head.http.coordination;
 
 import io.mainstay.coordination.api.BloomFilters;
 import io.mainstay.coordination.api.Coordination;
-import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
@@ -24,25 +23,25 @@ final class BloomFilterCalls {
                 factory.route(
                         HttpMethod.GET,
                         "filters",
-                        AdminPermission.READ,
+                        CoordinationPermissions.MONITOR_LOCKS,
                         ResponseType.pageOf(BloomFilterJson.class),
                         BloomFilterCalls::list),
                 factory.route(
                         HttpMethod.POST,
                         "filters/{filter}",
-                        AdminPermission.LOCK,
+                        CoordinationPermissions.USE_LOCKS,
                         ResponseType.of(BloomFilterJson.class),
                         BloomFilterCalls::add),
                 factory.route(
                         HttpMethod.GET,
                         "filters/{filter}",
-                        AdminPermission.LOCK,
+                        CoordinationPermissions.USE_LOCKS,
                         ResponseType.of(FilterMatchJson.class),
                         BloomFilterCalls::query),
                 factory.route(
                         HttpMethod.DELETE,
                         "filters/{filter}",
-                        AdminPermission.LOCK,
+                        CoordinationPermissions.USE_LOCKS,
                         ResponseType.of(RemovedJson.class),
                         BloomFilterCalls::remove));
     }

@@ -1,5 +1,7 @@
 package io.mainstay.head.http.coordination;
 
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.ResourceType;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.SharedCaches;
 import io.mainstay.coordination.api.SharedCaches.LookupResult;
@@ -37,31 +39,31 @@ final class CacheCalls {
                 factory.route(
                         HttpMethod.GET,
                         "caches",
-                        AdminPermission.READ,
+                        AdminPermission.inDefault(Action.MONITOR, ResourceType.CACHE),
                         ResponseType.pageOf(CacheJson.class),
                         CacheCalls::list),
                 factory.route(
                         HttpMethod.GET,
                         entryPath,
-                        AdminPermission.LOCK,
+                        CoordinationPermissions.USE_CACHE,
                         ResponseType.of(CachedValueJson.class),
                         CacheCalls::peek),
                 factory.route(
                         HttpMethod.POST,
                         entryPath,
-                        AdminPermission.LOCK,
+                        CoordinationPermissions.USE_CACHE,
                         ResponseType.oneOf(CachedValueJson.class, LoadTokenJson.class),
                         CacheCalls::getOrLoad),
                 factory.route(
                         HttpMethod.PUT,
                         entryPath,
-                        AdminPermission.LOCK,
+                        CoordinationPermissions.USE_CACHE,
                         ResponseType.of(StoredJson.class),
                         CacheCalls::put),
                 factory.route(
                         HttpMethod.DELETE,
                         entryPath,
-                        AdminPermission.LOCK,
+                        CoordinationPermissions.USE_CACHE,
                         ResponseType.of(RemovedJson.class),
                         CacheCalls::remove));
     }

@@ -38,13 +38,13 @@ final class CoordinationSessionCalls {
                 factory.route(
                         HttpMethod.GET,
                         "sessions",
-                        AdminPermission.READ,
+                        AdminPermission.MONITOR_CLUSTER,
                         ResponseType.pageOf(ClientSessionJson.class),
                         this::list),
                 factory.route(
                         HttpMethod.GET,
                         "sessions/{session}",
-                        AdminPermission.READ,
+                        AdminPermission.MONITOR_CLUSTER,
                         ResponseType.of(ClientSessionDetailsJson.class),
                         this::show));
     }

@@ -3,7 +3,6 @@ package io.mainstay.head.http.coordination;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.LockRequest;
 import io.mainstay.coordination.api.LockView;
-import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
@@ -27,19 +26,19 @@ final class GroupMembershipCalls {
                 factory.route(
                         HttpMethod.GET,
                         "groups/{group}",
-                        AdminPermission.LOCK,
+                        CoordinationPermissions.USE_LOCKS,
                         ResponseType.of(MembershipGroupJson.class),
                         this::listMembers),
                 factory.route(
                         HttpMethod.PUT,
                         "groups/{group}",
-                        AdminPermission.LOCK,
+                        CoordinationPermissions.USE_LOCKS,
                         ResponseType.of(GrantedJson.class),
                         this::joinGroup),
                 factory.route(
                         HttpMethod.DELETE,
                         "groups/{group}",
-                        AdminPermission.LOCK,
+                        CoordinationPermissions.USE_LOCKS,
                         ResponseType.of(ReleasedJson.class),
                         (request, coordination) ->
                                 PrefixedLocks.release(

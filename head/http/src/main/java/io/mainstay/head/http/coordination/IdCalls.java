@@ -3,7 +3,6 @@ package io.mainstay.head.http.coordination;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.IdAllocator;
 import io.mainstay.coordination.api.IdSpan;
-import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.ResponseType;
@@ -24,7 +23,7 @@ final class IdCalls {
                 factory.route(
                         HttpMethod.POST,
                         "ids",
-                        AdminPermission.LOCK,
+                        CoordinationPermissions.USE_LOCKS,
                         ResponseType.oneOf(IdsJson.class, IdSpanJson.class),
                         IdCalls::generate));
     }

@@ -5,7 +5,6 @@ import io.mainstay.coordination.api.LockOutcome;
 import io.mainstay.coordination.api.LockRequest;
 import io.mainstay.coordination.api.LockView;
 import io.mainstay.coordination.api.SessionOutcome;
-import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
@@ -39,61 +38,61 @@ final class LockAndCounterCalls {
                 factory.route(
                         HttpMethod.POST,
                         "sessions",
-                        AdminPermission.LOCK,
+                        CoordinationPermissions.USE_LOCKS,
                         ResponseType.of(OpenedSessionJson.class),
                         this::openSession),
                 factory.route(
                         HttpMethod.PUT,
                         "sessions/{session}",
-                        AdminPermission.LOCK,
+                        CoordinationPermissions.USE_LOCKS,
                         ResponseType.of(EmptyJson.class),
                         this::heartbeat),
                 factory.route(
                         HttpMethod.DELETE,
                         "sessions/{session}",
-                        AdminPermission.LOCK,
+                        CoordinationPermissions.USE_LOCKS,
                         ResponseType.of(EmptyJson.class),
                         this::closeSession),
                 factory.route(
                         HttpMethod.GET,
                         "locks",
-                        AdminPermission.READ,
+                        CoordinationPermissions.MONITOR_LOCKS,
                         ResponseType.pageOf(LockJson.class),
                         this::list),
                 factory.route(
                         HttpMethod.GET,
                         "locks/{lock}",
-                        AdminPermission.LOCK,
+                        CoordinationPermissions.USE_LOCKS,
                         ResponseType.of(LockJson.class),
                         this::show),
                 factory.route(
                         HttpMethod.PUT,
                         "locks/{lock}",
-                        AdminPermission.LOCK,
+                        CoordinationPermissions.USE_LOCKS,
                         ResponseType.of(GrantedJson.class),
                         this::acquire),
                 factory.route(
                         HttpMethod.DELETE,
                         "locks/{lock}",
-                        AdminPermission.LOCK,
+                        CoordinationPermissions.USE_LOCKS,
                         ResponseType.of(ReleasedJson.class),
                         this::release),
                 factory.route(
                         HttpMethod.GET,
                         "counters",
-                        AdminPermission.READ,
+                        CoordinationPermissions.MONITOR_LOCKS,
                         ResponseType.pageOf(CounterJson.class),
                         this::listCounters),
                 factory.route(
                         HttpMethod.GET,
                         "counters/{counter}",
-                        AdminPermission.LOCK,
+                        CoordinationPermissions.USE_LOCKS,
                         ResponseType.of(CounterJson.class),
                         this::counter),
                 factory.route(
                         HttpMethod.POST,
                         "counters/{counter}",
-                        AdminPermission.LOCK,
+                        CoordinationPermissions.USE_LOCKS,
                         ResponseType.of(CounterJson.class),
                         this::add));
     }

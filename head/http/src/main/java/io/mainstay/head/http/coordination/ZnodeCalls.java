@@ -12,7 +12,6 @@ import io.mainstay.coordination.tree.TreeCursor;
 import io.mainstay.coordination.tree.Znode;
 import io.mainstay.coordination.tree.ZnodePath;
 import io.mainstay.head.http.router.AdminAuditLog;
-import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
@@ -31,14 +30,13 @@ import java.util.Collections;
 import java.util.List;
 
 /// `/api/v1/coordination/znodes`: lets operators read and change the tree that ZooKeeper clients
-/// use. ACLs do not apply to these requests.
+/// use. [ZnodeAccess] applies the ACLs.
 final class ZnodeCalls {
 
     private static final int DEFAULT_LIMIT = 100;
     private static final int MAX_LIMIT = 10_000;
     private static final int MAX_ACL_ENTRIES = 1_000;
     private static final List<Acl> OPEN_ACL = List.of(new Acl(Acl.ALL, AclIdentity.ANYONE));
-    private static final List<AclIdentity> OPERATOR_IDENTITY = List.of(AclIdentity.SUPER);
 
     /// The heap that a recursive delete needs per znode, in addition to two copies of its path.
     private static final int DELETION_BYTES = 200;
@@ -50,19 +48,19 @@ final class ZnodeCalls {
                 factory.route(
                         HttpMethod.GET,
                         "znodes",
-                        AdminPermission.READ,
+                        CoordinationPermissions.MONITOR_ZNODES,
                         ResponseType.of(ZnodeJson.class),
                         this::show),
                 factory.route(
                         HttpMethod.PUT,
                         "znodes",
-                        AdminPermission.CHANGE,
+                        CoordinationPermissions.OPERATE_ZNODES,
                         ResponseType.of(ChangedZnodesJson.class),
                         this::put),
                 factory.route(
                         HttpMethod.DELETE,
                         "znodes",
-                        AdminPermission.CHANGE,
+                        CoordinationPermissions.OPERATE_ZNODES,
                         ResponseType.of(ChangedZnodesJson.class),
                         this::delete));
     }
@@ -91,6 +89,11 @@ final class ZnodeCalls {
             respondNoNode(request, path);
             return;
         }
+        ZnodeAccess access = ZnodeAccess.of(request);
+        if (!access.canRead(node)) {
+            request.denyByAcl("read znode " + path);
+            return;
+        }
         byte[] data = node.data();
         String text = data == null ? null : decodeUtf8(data);
         String base64 =
@@ -109,7 +112,7 @@ final class ZnodeCalls {
                 new ZnodeJson(
                         ZnodeSummaryJson.of(path, node),
                         coordination.watches().count(path),
-                        node.acl().entries().stream().map(AclEntryJson::of).toList(),
+                        access.visibleAcl(node).stream().map(AclEntryJson::of).toList(),
                         text,
                         base64,
                         children));
@@ -247,7 +250,7 @@ final class ZnodeCalls {
         coordination.write(
                 0,
                 0,
-                OPERATOR_IDENTITY,
+                ZnodeAccess.of(request).identities(),
                 changes,
                 request.onLoop(
                         outcome -> {
@@ -301,7 +304,8 @@ final class ZnodeCalls {
                             error.name(),
                             "the znodes would exceed coordination.max-tree-bytes",
                             "");
-            case BAD_ARGUMENTS, INVALID_ACL, NO_AUTH, ROLLED_BACK ->
+            case NO_AUTH -> request.denyByAcl("change znode " + path);
+            case BAD_ARGUMENTS, INVALID_ACL, ROLLED_BACK ->
                     request.respondError(
                             400,
                             error.name(),

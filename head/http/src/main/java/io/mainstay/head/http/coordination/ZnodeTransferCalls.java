@@ -7,7 +7,6 @@ import io.mainstay.coordination.tree.TreeCursor;
 import io.mainstay.coordination.tree.Znode;
 import io.mainstay.coordination.tree.ZnodePath;
 import io.mainstay.head.http.router.AdminAuditLog;
-import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
@@ -37,18 +36,22 @@ final class ZnodeTransferCalls {
                 factory.route(
                         HttpMethod.POST,
                         "znodes/import",
-                        AdminPermission.CHANGE,
+                        CoordinationPermissions.OPERATE_ZNODES,
                         ResponseType.of(ImportedZnodesJson.class),
                         this::importBatch),
                 factory.route(
                         HttpMethod.POST,
                         "znodes/export",
-                        AdminPermission.READ,
+                        CoordinationPermissions.MONITOR_ZNODES,
                         ResponseType.of(ExportedZnodesJson.class),
                         this::export));
     }
 
     private void importBatch(AdminRequest request, Coordination coordination) {
+        if (request.isSubjectToAcls()) {
+            request.denyByAcl("import znodes, which bypasses their ACLs");
+            return;
+        }
         request.readBody(
                 ZnodeCalls.maxBodyBytes(coordination),
                 body -> {
@@ -137,8 +140,8 @@ final class ZnodeTransferCalls {
                             () ->
                                     onLoop.accept(
                                             () ->
-                                                    request.respond(
-                                                            200, page(coordination, path, after))),
+                                                    respondWithPage(
+                                                            request, coordination, path, after)),
                             reason ->
                                     onLoop.accept(
                                             () ->
@@ -147,7 +150,9 @@ final class ZnodeTransferCalls {
                 });
     }
 
-    private static ExportedZnodesJson page(Coordination coordination, String path, String after) {
+    private static void respondWithPage(
+            AdminRequest request, Coordination coordination, String path, String after) {
+        ZnodeAccess access = ZnodeAccess.of(request);
         List<ExportedZnodeJson> items = new ArrayList<>();
         Znode root = coordination.tree().find(path);
         if (root != null) {
@@ -160,10 +165,14 @@ final class ZnodeTransferCalls {
                     node != null && items.size() < MAX_ZNODES && bytes < PAGE_BYTES;
                     node = cursor.next()) {
                 String currentPath = cursor.path();
+                if (!access.canExport(node)) {
+                    request.denyByAcl("export znode " + currentPath);
+                    return;
+                }
                 items.add(ExportedZnodeJson.of(currentPath, node));
                 bytes += (long) currentPath.length() + node.dataLength();
             }
         }
-        return new ExportedZnodesJson(items, coordination.limits().requestBytes());
+        request.respond(200, new ExportedZnodesJson(items, coordination.limits().requestBytes()));
     }
 }

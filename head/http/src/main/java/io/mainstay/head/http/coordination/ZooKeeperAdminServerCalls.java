@@ -29,13 +29,13 @@ final class ZooKeeperAdminServerCalls {
                 new AdminRoute(
                         HttpMethod.GET,
                         "/commands",
-                        AdminPermission.READ,
+                        AdminPermission.MONITOR_CLUSTER,
                         ResponseType.of(ServerCommandsJson.class),
                         this::list),
                 new AdminRoute(
                         HttpMethod.GET,
                         "/commands/{command}",
-                        AdminPermission.READ,
+                        AdminPermission.MONITOR_CLUSTER,
                         ResponseType.OTHER,
                         this::execute));
     }

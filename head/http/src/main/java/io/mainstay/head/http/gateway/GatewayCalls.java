@@ -1,5 +1,7 @@
 package io.mainstay.head.http.gateway;
 
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.ResourceType;
 import io.mainstay.gateway.api.Gateway;
 import io.mainstay.gateway.api.Gateway.ChangeInfo;
 import io.mainstay.gateway.api.GatewayOutcome;
@@ -66,55 +68,55 @@ final class GatewayCalls {
                 route(
                         HttpMethod.GET,
                         ROUTES,
-                        AdminPermission.READ,
+                        AdminPermission.inDefault(Action.MONITOR, ResourceType.ROUTE),
                         ResponseType.of(RouteListJson.class),
                         GatewayCalls::list),
                 route(
                         HttpMethod.GET,
                         ROUTE,
-                        AdminPermission.READ,
+                        AdminPermission.inDefault(Action.MONITOR, ResourceType.ROUTE),
                         ResponseType.of(RouteDetailsJson.class),
                         GatewayCalls::show),
                 route(
                         HttpMethod.PUT,
                         ROUTE,
-                        AdminPermission.CHANGE,
+                        AdminPermission.global(Action.OPERATE, ResourceType.ROUTE),
                         ResponseType.of(ChangedRoutesJson.class),
                         GatewayCalls::put),
                 route(
                         HttpMethod.DELETE,
                         ROUTE,
-                        AdminPermission.CHANGE,
+                        AdminPermission.global(Action.OPERATE, ResourceType.ROUTE),
                         ResponseType.of(ChangedRoutesJson.class),
                         GatewayCalls::delete),
                 route(
                         HttpMethod.POST,
                         "/api/v1/gateway/import",
-                        AdminPermission.CHANGE,
+                        AdminPermission.global(Action.OPERATE, ResourceType.ROUTE),
                         ResponseType.oneOf(ChangedRoutesJson.class, CheckedRoutesJson.class),
                         GatewayCalls::importFile),
                 route(
                         HttpMethod.POST,
                         "/api/v1/gateway/explain",
-                        AdminPermission.READ,
+                        AdminPermission.inDefault(Action.MONITOR, ResourceType.ROUTE),
                         ResponseType.of(RouteExplanationJson.class),
                         this::explain),
                 route(
                         HttpMethod.GET,
                         "/api/v1/gateway/policies/{service}",
-                        AdminPermission.READ,
+                        AdminPermission.inDefault(Action.MONITOR, ResourceType.ROUTE),
                         ResponseType.of(CallPolicyJson.class),
                         GatewayCalls::showCallPolicy),
                 route(
                         HttpMethod.GET,
                         VERSIONS,
-                        AdminPermission.READ,
+                        AdminPermission.inDefault(Action.MONITOR, ResourceType.ROUTE),
                         ResponseType.pageOf(RouteVersionJson.class),
                         GatewayCalls::listVersions),
                 route(
                         HttpMethod.POST,
                         VERSIONS + "/{revision}",
-                        AdminPermission.CHANGE,
+                        AdminPermission.global(Action.OPERATE, ResourceType.ROUTE),
                         ResponseType.of(ChangedRoutesJson.class),
                         GatewayCalls::restore));
     }
@@ -214,6 +216,10 @@ final class GatewayCalls {
                 MAX_ROUTE_BYTES,
                 body -> {
                     RouteDefinition route = GatewayBodyParser.parseRoute(id, body);
+                    if (!RouteNamespaceGuard.authorize(request, route)
+                            || !RouteNamespaceGuard.authorizeExisting(request, gateway, id)) {
+                        return;
+                    }
                     respond(
                             request,
                             gateway.put(route, change(request, "route " + id, "")),
@@ -223,6 +229,9 @@ final class GatewayCalls {
     }
 
     private static void delete(AdminRequest request, Gateway gateway) {
+        if (!RouteNamespaceGuard.authorizeExisting(request, gateway, request.pathParam(0))) {
+            return;
+        }
         String description = "removal of route " + request.pathParam(0);
         respond(
                 request,
@@ -246,10 +255,24 @@ final class GatewayCalls {
             throw new BadRequestException(
                     "revision", "revision has an invalid value: '" + text + "'", "a number");
         }
+        long revision = Long.parseLong(text);
+        PlanVersion target =
+                gateway.versions().stream()
+                        .filter(version -> version.revision() == revision)
+                        .findFirst()
+                        .orElse(null);
+        // This replica may lag, so a version that it lacks could still be restored.
+        if (target == null && !request.principal().namespaces().isEmpty()) {
+            request.respondError(404, "NOT_FOUND", "revision not found: " + revision, "");
+            return;
+        }
+        if (target != null && !RouteNamespaceGuard.authorizePlan(request, gateway, target.plan())) {
+            return;
+        }
         String description = "rollback to revision " + text;
         respond(
                 request,
-                gateway.restore(Long.parseLong(text), change(request, description, "")),
+                gateway.restore(revision, change(request, description, "")),
                 description,
                 List.of());
     }
@@ -315,7 +338,7 @@ final class GatewayCalls {
                             parsed.routesInFile(), problems, notes, parsed.profiles()));
         } else if (!problems.isEmpty()) {
             respondRejected(request, 400, "routes", problems);
-        } else {
+        } else if (RouteNamespaceGuard.authorizePlan(request, gateway, parsed.plan())) {
             String description = (base != null ? "merging import of " : "import of ") + name;
             respond(
                     request,

@@ -1,8 +1,11 @@
 package io.mainstay.head.http.gateway;
 
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.Authorizer;
 import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.Resource;
+import io.mainstay.access.api.ResourceType;
 import io.mainstay.gateway.plan.Clause;
-import io.mainstay.head.http.router.AdminPermission;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,7 +34,10 @@ enum RouteRedactor {
     private static final Pattern QUERY = Pattern.compile("\\?.*", Pattern.DOTALL);
 
     static RouteRedactor of(Principal principal) {
-        return AdminPermission.CHANGE.isGrantedTo(principal.role()) ? NONE : VALUES;
+        return Authorizer.isAllowed(
+                        principal, Action.OPERATE, Resource.global(ResourceType.ROUTE, ""))
+                ? NONE
+                : VALUES;
     }
 
     /// Formats a filter, with sensitive values redacted.

@@ -1,7 +1,6 @@
 package io.mainstay.head.http.messaging;
 
 import io.mainstay.head.http.router.AdminAuditLog;
-import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
@@ -110,31 +109,31 @@ final class ConnectionCalls {
                 support.route(
                         HttpMethod.GET,
                         BASE + "connections",
-                        AdminPermission.READ,
+                        MessagingCallSupport.MONITOR,
                         ResponseType.pageOf(ConnectionJson.class),
                         withAllConnections(this::list)),
                 support.route(
                         HttpMethod.GET,
                         CONNECTION,
-                        AdminPermission.READ,
+                        MessagingCallSupport.MONITOR,
                         ResponseType.of(ConnectionDetailsJson.class),
                         withAllConnections(this::show)),
                 support.route(
                         HttpMethod.DELETE,
                         CONNECTION,
-                        AdminPermission.CHANGE,
+                        MessagingCallSupport.OPERATE,
                         ResponseType.of(ChangedTopologyJson.class),
                         withAllConnections(ConnectionCalls::close)),
                 support.route(
                         HttpMethod.DELETE,
                         CONNECTION + "/channels/{channel}",
-                        AdminPermission.CHANGE,
+                        MessagingCallSupport.OPERATE,
                         ResponseType.of(ChangedTopologyJson.class),
                         withAllConnections(ConnectionCalls::closeChannel)),
                 support.route(
                         HttpMethod.GET,
                         BASE + "channels",
-                        AdminPermission.READ,
+                        MessagingCallSupport.MONITOR,
                         ResponseType.pageOf(ChannelJson.class),
                         withAllConnections(
                                 (request, messaging, all) ->
@@ -143,7 +142,7 @@ final class ConnectionCalls {
                 support.route(
                         HttpMethod.GET,
                         BASE + "consumers",
-                        AdminPermission.READ,
+                        MessagingCallSupport.MONITOR,
                         ResponseType.pageOf(ConsumerJson.class),
                         withAllConnections(this::consumers)));
     }

@@ -39,7 +39,7 @@ final class LimitCalls {
                 support.route(
                         HttpMethod.GET,
                         VHOST_LIMITS,
-                        AdminPermission.READ,
+                        MessagingCallSupport.MONITOR,
                         ResponseType.pageOf(VhostLimitJson.class),
                         LimitCalls::listVhostLimits),
                 support.route(

@@ -1,7 +1,6 @@
 package io.mainstay.head.http.messaging;
 
 import io.mainstay.head.http.router.AdminAuditLog;
-import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
@@ -59,33 +58,42 @@ final class MessageCalls {
                 support.vhostRoute(
                         HttpMethod.POST,
                         publish,
-                        AdminPermission.CHANGE,
+                        MessagingCallSupport.OPERATE,
                         ResponseType.of(PublishedJson.class),
                         unlessBlocked(alarm, MessageCalls::publish)),
                 support.vhostRoute(
                         HttpMethod.POST,
                         publish + "/batch",
-                        AdminPermission.CHANGE,
+                        MessagingCallSupport.OPERATE,
                         ResponseType.of(PublishedBatchJson.class),
                         unlessBlocked(alarm, BatchPublisher::start)),
                 support.vhostRoute(
                         HttpMethod.GET,
                         messages,
-                        AdminPermission.CHANGE,
+                        MessagingCallSupport.OPERATE,
                         ResponseType.of(MessagesJson.class),
-                        MessageCalls::peek),
+                        ifReadable(MessageCalls::peek)),
                 support.vhostRoute(
                         HttpMethod.DELETE,
                         messages,
-                        AdminPermission.CHANGE,
+                        MessagingCallSupport.OPERATE,
                         ResponseType.of(MessagesJson.class),
-                        MessageCalls::dequeue),
+                        ifReadable(MessageCalls::dequeue)),
                 support.vhostRoute(
                         HttpMethod.POST,
                         "/api/v1/messaging/queues/{queue}/move",
-                        AdminPermission.CHANGE,
+                        MessagingCallSupport.OPERATE,
                         ResponseType.of(MovedJson.class),
-                        MessageCalls::move));
+                        ifReadable(MessageCalls::move)));
+    }
+
+    private static MessagingCallSupport.VhostHandler ifReadable(
+            MessagingCallSupport.VhostHandler read) {
+        return (request, messaging, vhost) -> {
+            if (VhostPermissionGuard.authorizeRead(request, messaging, vhost)) {
+                read.run(request, messaging, vhost);
+            }
+        };
     }
 
     private static MessagingCallSupport.VhostHandler unlessBlocked(

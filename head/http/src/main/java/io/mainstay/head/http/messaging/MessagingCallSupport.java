@@ -2,6 +2,8 @@ package io.mainstay.head.http.messaging;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessLimits;
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.ResourceType;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
@@ -32,6 +34,11 @@ import java.util.regex.Pattern;
 record MessagingCallSupport(@Nullable Messaging messaging) {
 
     static final int BODY_BYTES = 256 << 10;
+
+    static final AdminPermission MONITOR =
+            AdminPermission.global(Action.MONITOR, ResourceType.VHOST);
+    static final AdminPermission OPERATE =
+            AdminPermission.global(Action.OPERATE, ResourceType.VHOST);
 
     private static final String DEFAULT_VHOST = "/";
     private static final Pattern ERLANG_BINARY = Pattern.compile("<<\"([^\"]*)\">>");

@@ -1,7 +1,6 @@
 package io.mainstay.head.http.messaging;
 
 import io.mainstay.head.http.router.AdminAuditLog;
-import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
@@ -47,31 +46,31 @@ final class QueueCalls {
                 support.vhostRoute(
                         HttpMethod.GET,
                         QUEUES,
-                        AdminPermission.READ,
+                        MessagingCallSupport.MONITOR,
                         ResponseType.pageOf(QueueJson.class),
                         this::list),
                 support.vhostRoute(
                         HttpMethod.GET,
                         QUEUE,
-                        AdminPermission.READ,
+                        MessagingCallSupport.MONITOR,
                         ResponseType.of(QueueJson.class),
                         this::show),
                 support.vhostRoute(
                         HttpMethod.PUT,
                         QUEUE,
-                        AdminPermission.CHANGE,
+                        MessagingCallSupport.OPERATE,
                         ResponseType.of(ChangedTopologyJson.class),
                         QueueCalls::declare),
                 support.vhostRoute(
                         HttpMethod.DELETE,
                         QUEUE,
-                        AdminPermission.CHANGE,
+                        MessagingCallSupport.OPERATE,
                         ResponseType.of(RemovedMessagesJson.class),
                         QueueCalls::delete),
                 support.vhostRoute(
                         HttpMethod.POST,
                         QUEUE + "/purge",
-                        AdminPermission.CHANGE,
+                        MessagingCallSupport.OPERATE,
                         ResponseType.of(RemovedMessagesJson.class),
                         QueueCalls::purge));
     }

@@ -66,14 +66,14 @@ final class TopologyCalls {
                 support.route(
                         HttpMethod.GET,
                         BASE + "vhosts",
-                        AdminPermission.READ,
+                        MessagingCallSupport.MONITOR,
                         ResponseType.pageOf(VhostSummaryJson.class),
                         TopologyCalls::listVhosts));
         routes.add(
                 support.route(
                         HttpMethod.PUT,
                         vhost,
-                        AdminPermission.CHANGE,
+                        MessagingCallSupport.OPERATE,
                         ResponseType.of(ChangedTopologyJson.class),
                         (request, messaging) ->
                                 request.readBody(
@@ -88,7 +88,7 @@ final class TopologyCalls {
                 support.route(
                         HttpMethod.DELETE,
                         vhost,
-                        AdminPermission.CHANGE,
+                        MessagingCallSupport.OPERATE,
                         ResponseType.of(ChangedTopologyJson.class),
                         (request, messaging) ->
                                 MessagingCallSupport.remove(
@@ -101,7 +101,7 @@ final class TopologyCalls {
                 support.vhostRoute(
                         HttpMethod.GET,
                         BASE + "exchanges",
-                        AdminPermission.READ,
+                        MessagingCallSupport.MONITOR,
                         ResponseType.pageOf(ExchangeSummaryJson.class),
                         (request, messaging, vhostView) ->
                                 EXCHANGES.respond(request, vhostView.exchanges())));
@@ -109,7 +109,7 @@ final class TopologyCalls {
                 support.vhostRoute(
                         HttpMethod.GET,
                         exchange,
-                        AdminPermission.READ,
+                        MessagingCallSupport.MONITOR,
                         ResponseType.of(ExchangeDetailsJson.class),
                         (request, messaging, vhostView) ->
                                 showExchange(request, messaging, vhostView)));
@@ -117,7 +117,7 @@ final class TopologyCalls {
                 support.vhostRoute(
                         HttpMethod.PUT,
                         exchange,
-                        AdminPermission.CHANGE,
+                        MessagingCallSupport.OPERATE,
                         ResponseType.of(ChangedTopologyJson.class),
                         (request, messaging, vhostView) ->
                                 request.readBody(
@@ -144,7 +144,7 @@ final class TopologyCalls {
                 support.vhostRoute(
                         HttpMethod.DELETE,
                         exchange,
-                        AdminPermission.CHANGE,
+                        MessagingCallSupport.OPERATE,
                         ResponseType.of(ChangedTopologyJson.class),
                         (request, messaging, vhostView) ->
                                 MessagingCallSupport.remove(
@@ -160,7 +160,7 @@ final class TopologyCalls {
                 support.vhostRoute(
                         HttpMethod.GET,
                         BASE + "bindings",
-                        AdminPermission.READ,
+                        MessagingCallSupport.MONITOR,
                         ResponseType.pageOf(BindingSummaryJson.class),
                         (request, messaging, vhostView) ->
                                 BINDINGS.respond(request, findBindings(request, vhostView))));
@@ -169,7 +169,7 @@ final class TopologyCalls {
                     support.vhostRoute(
                             HttpMethod.POST,
                             BASE + (bind ? "bindings" : "bindings/remove"),
-                            AdminPermission.CHANGE,
+                            MessagingCallSupport.OPERATE,
                             ResponseType.of(ChangedTopologyJson.class),
                             (request, messaging, vhostView) ->
                                     request.readBody(
@@ -183,14 +183,14 @@ final class TopologyCalls {
                 support.vhostRoute(
                         HttpMethod.GET,
                         BASE + "policies",
-                        AdminPermission.READ,
+                        MessagingCallSupport.MONITOR,
                         ResponseType.pageOf(PolicySummaryJson.class),
                         TopologyCalls::listPolicies));
         routes.add(
                 support.vhostRoute(
                         HttpMethod.PUT,
                         policy,
-                        AdminPermission.CHANGE,
+                        MessagingCallSupport.OPERATE,
                         ResponseType.of(ChangedTopologyJson.class),
                         (request, messaging, vhostView) ->
                                 request.readBody(
@@ -208,7 +208,7 @@ final class TopologyCalls {
                 support.vhostRoute(
                         HttpMethod.DELETE,
                         policy,
-                        AdminPermission.CHANGE,
+                        MessagingCallSupport.OPERATE,
                         ResponseType.of(ChangedTopologyJson.class),
                         (request, messaging, vhostView) ->
                                 MessagingCallSupport.remove(
@@ -339,6 +339,9 @@ final class TopologyCalls {
         String key = body.string("routingKey", "");
         var arguments = AdminFieldTableJson.fromJson(body.object("arguments"));
         body.rejectUnknownFields();
+        if (bind && !VhostPermissionGuard.authorizeBind(request, messaging, vhost, source, key)) {
+            return;
+        }
         MessagingCallSupport.change(
                 request,
                 messaging,

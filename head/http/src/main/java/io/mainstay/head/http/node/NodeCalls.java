@@ -74,25 +74,25 @@ final class NodeCalls {
                 new AdminRoute(
                         HttpMethod.GET,
                         "/metrics",
-                        AdminPermission.READ,
+                        AdminPermission.MONITOR_CLUSTER,
                         ResponseType.OTHER,
                         this::metrics),
                 new AdminRoute(
                         HttpMethod.GET,
                         "/api/v1/overview",
-                        AdminPermission.READ,
+                        AdminPermission.MONITOR_CLUSTER,
                         ResponseType.of(OverviewJson.class),
                         this::overview),
                 new AdminRoute(
                         HttpMethod.GET,
                         "/api/v1/history",
-                        AdminPermission.READ,
+                        AdminPermission.MONITOR_CLUSTER,
                         ResponseType.of(HistoryJson.class),
                         this::history),
                 new AdminRoute(
                         HttpMethod.GET,
                         "/api/v1/openapi.yaml",
-                        AdminPermission.READ,
+                        AdminPermission.MONITOR_CLUSTER,
                         ResponseType.OTHER,
                         this::serveOpenApi));
     }

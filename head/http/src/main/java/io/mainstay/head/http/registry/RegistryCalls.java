@@ -1,6 +1,8 @@
 package io.mainstay.head.http.registry;
 
+import io.mainstay.access.api.Action;
 import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.ResourceType;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
@@ -49,85 +51,85 @@ final class RegistryCalls {
                 new AdminRoute(
                         HttpMethod.GET,
                         ROOT + "/namespaces",
-                        AdminPermission.READ,
+                        AdminPermission.MONITOR_CLUSTER,
                         ResponseType.pageOf(NamespaceJson.class),
                         this::listNamespaces),
                 new AdminRoute(
                         HttpMethod.GET,
                         ROOT + "/services",
-                        AdminPermission.READ_NAMESPACE,
+                        AdminPermission.inRequestedNamespace(Action.MONITOR, ResourceType.SERVICE),
                         ResponseType.pageOf(ServiceJson.class),
                         this::listServices),
                 new AdminRoute(
                         HttpMethod.GET,
                         ROOT + "/services/{service}",
-                        AdminPermission.READ_NAMESPACE,
+                        AdminPermission.inRequestedNamespace(Action.MONITOR, ResourceType.SERVICE),
                         ResponseType.pageOf(InstanceJson.class),
                         this::showService),
                 new AdminRoute(
                         HttpMethod.GET,
                         ROOT + "/events",
-                        AdminPermission.READ_NAMESPACE,
+                        AdminPermission.inRequestedNamespace(Action.MONITOR, ResourceType.SERVICE),
                         ResponseType.OTHER,
                         this::streamEvents),
                 new AdminRoute(
                         HttpMethod.GET,
                         ROOT + "/protection",
-                        AdminPermission.READ,
+                        AdminPermission.MONITOR_CLUSTER,
                         ResponseType.of(ProtectionJson.class),
                         this::showProtection),
                 new AdminRoute(
                         HttpMethod.PUT,
                         ROOT + "/protection",
-                        AdminPermission.CHANGE,
+                        AdminPermission.OPERATE_CLUSTER,
                         ResponseType.of(ChangedJson.class),
                         this::setProtection),
                 new AdminRoute(
                         HttpMethod.GET,
                         INSTANCE,
-                        AdminPermission.READ_NAMESPACE,
+                        AdminPermission.inRequestedNamespace(Action.MONITOR, ResourceType.SERVICE),
                         ResponseType.of(InstanceJson.class),
                         this::show),
                 new AdminRoute(
                         HttpMethod.PUT,
                         INSTANCE,
-                        AdminPermission.CHANGE_NAMESPACE,
+                        AdminPermission.inRequestedNamespace(Action.OPERATE, ResourceType.SERVICE),
                         ResponseType.of(ChangedJson.class),
                         this::register),
                 new AdminRoute(
                         HttpMethod.DELETE,
                         INSTANCE,
-                        AdminPermission.CHANGE_NAMESPACE,
+                        AdminPermission.inRequestedNamespace(Action.OPERATE, ResourceType.SERVICE),
                         ResponseType.of(ChangedJson.class),
                         this::cancel),
                 new AdminRoute(
                         HttpMethod.PUT,
                         INSTANCE + "/status",
-                        AdminPermission.CHANGE_NAMESPACE,
+                        AdminPermission.inRequestedNamespace(Action.OPERATE, ResourceType.SERVICE),
                         ResponseType.of(ChangedJson.class),
                         this::override),
                 new AdminRoute(
                         HttpMethod.DELETE,
                         INSTANCE + "/status",
-                        AdminPermission.CHANGE_NAMESPACE,
+                        AdminPermission.inRequestedNamespace(Action.OPERATE, ResourceType.SERVICE),
                         ResponseType.of(ChangedJson.class),
                         this::clearOverride),
                 new AdminRoute(
                         HttpMethod.PUT,
                         INSTANCE + "/weight",
-                        AdminPermission.CHANGE_NAMESPACE,
+                        AdminPermission.inRequestedNamespace(Action.OPERATE, ResourceType.SERVICE),
                         ResponseType.of(ChangedJson.class),
                         this::setWeight),
                 new AdminRoute(
                         HttpMethod.DELETE,
                         INSTANCE + "/weight",
-                        AdminPermission.CHANGE_NAMESPACE,
+                        AdminPermission.inRequestedNamespace(Action.OPERATE, ResourceType.SERVICE),
                         ResponseType.of(ChangedJson.class),
                         this::clearWeight),
                 new AdminRoute(
                         HttpMethod.POST,
                         ROOT + "/protection/release",
-                        AdminPermission.CHANGE_NAMESPACE,
+                        AdminPermission.inRequestedNamespace(Action.OPERATE, ResourceType.SERVICE),
                         ResponseType.of(ChangedJson.class),
                         this::releaseProtection));
     }
@@ -152,7 +154,7 @@ final class RegistryCalls {
         names.addAll(principal.namespaces());
         List<NamespaceJson> items =
                 names.stream()
-                        .filter(name -> AdminPermission.READ_NAMESPACE.appliesIn(principal, name))
+                        .filter(name -> RegistryRoutes.isVisible(principal, name))
                         .map(name -> NamespaceJson.of(registry.view(name)))
                         .toList();
         ListPager.of(NamespaceJson.class, NamespaceJson::namespace).respond(request, items);
@@ -323,10 +325,7 @@ final class RegistryCalls {
         ProtectionView all = registry.protection();
         List<ProtectionScopeJson> visible =
                 all.services().stream()
-                        .filter(
-                                scope ->
-                                        AdminPermission.READ_NAMESPACE.appliesIn(
-                                                principal, scope.namespace()))
+                        .filter(scope -> RegistryRoutes.isVisible(principal, scope.namespace()))
                         .map(ProtectionScopeJson::of)
                         .toList();
         request.respond(

@@ -1,10 +1,13 @@
 package io.mainstay.head.http.registry;
 
 import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.Action;
 import io.mainstay.access.api.AuthPort;
+import io.mainstay.access.api.Authorizer;
 import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.Resource;
+import io.mainstay.access.api.ResourceType;
 import io.mainstay.head.http.router.AdminContext;
-import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.push.PushEngine;
@@ -29,6 +32,12 @@ public final class RegistryRoutes {
         return routes;
     }
 
+    /// Returns whether the principal may see the services of a namespace.
+    static boolean isVisible(Principal principal, String namespace) {
+        return Authorizer.isAllowed(
+                principal, Action.MONITOR, new Resource(ResourceType.SERVICE, namespace, ""));
+    }
+
     /// Re-checks whether a principal that was authorized earlier can still read the namespace.
     private static boolean isStillAuthorized(
             AdminContext context, Principal principal, String namespace) {
@@ -37,9 +46,7 @@ public final class RegistryRoutes {
         }
         return context.get(AccessControl.class)
                 .user(principal.name())
-                .map(user -> new Principal(user.name(), user.role(), user.namespaces()))
-                .filter(current -> AdminPermission.READ_NAMESPACE.isGrantedTo(current.role()))
-                .filter(current -> AdminPermission.READ_NAMESPACE.appliesIn(current, namespace))
+                .filter(user -> isVisible(user.principal(), namespace))
                 .isPresent();
     }
 }

@@ -1,5 +1,7 @@
 package io.mainstay.head.http.registry;
 
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.ResourceType;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
@@ -31,7 +33,7 @@ final class SubscriberCalls {
                 new AdminRoute(
                         HttpMethod.GET,
                         "/api/v1/registry/subscribers",
-                        AdminPermission.READ_NAMESPACE,
+                        AdminPermission.inRequestedNamespace(Action.MONITOR, ResourceType.SERVICE),
                         ResponseType.of(SubscribersJson.class),
                         this::list));
     }

@@ -1,32 +1,18 @@
 package io.mainstay.head.http.router;
 
+import io.mainstay.access.api.AuditLog;
 import io.mainstay.access.api.Principal;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
-/// Writes one line to the `audit` logger for each requested change: the action, the user and the
-/// outcome. Never logs secrets.
+/// Writes the changes that are requested through the admin API to the [AuditLog].
 public final class AdminAuditLog {
-
-    private static final Logger LOG = LoggerFactory.getLogger("audit");
 
     private AdminAuditLog() {}
 
-    /// @param action the change, including client-supplied names; control characters are replaced,
-    ///     so that a name cannot forge a log line
+    /// @param action the change, without secrets
+    /// @param outcome a string, or a domain's outcome record
     public static void log(Principal principal, String action, Object outcome) {
-        if (LOG.isInfoEnabled()) {
-            // Filters on the audit log match on "Refused", so that word stays.
-            LOG.info(
-                    "{} by {}: {}",
-                    sanitize(action),
-                    principal.displayName(),
-                    sanitize(outcome.toString().replaceFirst("^Rejected", "Refused")));
-        }
-    }
-
-    private static String sanitize(String text) {
-        return text.replaceAll("[\\p{Cntrl}\\p{Cf}\\u2028\\u2029]", "?");
+        // Filters on the audit log match on "Refused", so that word stays.
+        AuditLog.log(
+                principal.name(), action, outcome.toString().replaceFirst("^Rejected", "Refused"));
     }
 }

@@ -1,73 +1,80 @@
 package io.mainstay.head.http.router;
 
-import io.mainstay.access.api.Principal;
-import io.mainstay.access.api.Role;
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.Authorizer;
+import io.mainstay.access.api.Resource;
+import io.mainstay.access.api.ResourceType;
 
-import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
 import java.util.stream.Collectors;
 
-/// The permission that an admin API route requires, and the roles that have it.
-public enum AdminPermission {
+/// The action that an admin API route performs, and the resource that it performs it on. The
+/// [Authorizer] decides on both before the route's handler runs.
+///
+/// @param action `null` only for [#OPEN]
+public record AdminPermission(@Nullable Action action, ResourceResolver resource) {
+
+    /// Derives the resource from a request's path and query.
+    public interface ResourceResolver {
+        Resource resolve(AdminRequest request) throws BadRequestException;
+    }
+
     /// No permission: the route reveals nothing about the node, or is used to sign in.
-    OPEN,
-    /// Read everything except users. Also covers what users can do with their own account.
-    READ,
-    /// Read the namespace named in the request.
-    READ_NAMESPACE,
-    /// Make node-wide changes, across all namespaces.
-    CHANGE,
-    /// Change registrations in the namespace named in the request.
-    CHANGE_NAMESPACE,
-    /// Use locks and counters, as applications do.
-    LOCK,
-    /// Read and change users, and perform other ADMIN-only operations.
-    ADMINISTER;
+    public static final AdminPermission OPEN = new AdminPermission(null, _ -> Resource.CLUSTER);
 
-    public boolean isGrantedTo(Role role) {
-        return switch (this) {
-            case OPEN -> true;
-            case READ, READ_NAMESPACE ->
-                    switch (role) {
-                        case ADMIN, OPERATOR, VIEWER -> true;
-                        // These credentials are stored in application configuration.
-                        case SERVICE, CLIENT -> false;
-                    };
-            case CHANGE, CHANGE_NAMESPACE ->
-                    switch (role) {
-                        case ADMIN, OPERATOR -> true;
-                        case VIEWER, SERVICE, CLIENT -> false;
-                    };
-            case LOCK ->
-                    switch (role) {
-                        case ADMIN, OPERATOR, SERVICE -> true;
-                        case VIEWER, CLIENT -> false;
-                    };
-            case ADMINISTER ->
-                    switch (role) {
-                        case ADMIN -> true;
-                        case OPERATOR, VIEWER, SERVICE, CLIENT -> false;
-                    };
-        };
+    /// Read the cluster's status. Also covers what users can do with their own account.
+    public static final AdminPermission MONITOR_CLUSTER = onCluster(Action.MONITOR);
+
+    public static final AdminPermission OPERATE_CLUSTER = onCluster(Action.OPERATE);
+    public static final AdminPermission ADMINISTER = onCluster(Action.ADMINISTER);
+
+    private static AdminPermission onCluster(Action action) {
+        return new AdminPermission(action, _ -> Resource.CLUSTER);
     }
 
-    /// Returns whether the user has this permission in the namespace. A user can be restricted to
-    /// namespaces; node-wide permissions depend only on the role.
-    public boolean appliesIn(Principal principal, String namespace) {
-        return !isNamespaceScoped() || principal.canAccess(namespace);
+    /// Acts on the resource that the first path parameter names, in the namespace `default`.
+    public static AdminPermission inDefault(Action action, ResourceType type) {
+        return new AdminPermission(action, request -> Resource.inDefault(type, name(request)));
     }
 
-    public boolean isNamespaceScoped() {
-        return switch (this) {
-            case OPEN, READ, CHANGE, LOCK, ADMINISTER -> false;
-            case READ_NAMESPACE, CHANGE_NAMESPACE -> true;
-        };
+    /// Acts on the resource that the first path parameter names, in the namespace of the query.
+    public static AdminPermission inRequestedNamespace(Action action, ResourceType type) {
+        return new AdminPermission(
+                action,
+                request -> {
+                    String namespace = request.namespace();
+                    // An empty namespace would make the resource global.
+                    if (namespace.isEmpty()) {
+                        throw new BadRequestException(
+                                "namespace", "namespace is empty", "the name of a namespace");
+                    }
+                    return new Resource(type, namespace, name(request));
+                });
     }
 
-    /// Returns the roles that have this permission, for error messages.
-    public String grantedRoles() {
-        return Arrays.stream(Role.values())
-                .filter(this::isGrantedTo)
-                .map(Role::name)
+    /// Acts on resources that are in no namespace, or whose namespace the handler authorizes.
+    public static AdminPermission global(Action action, ResourceType type) {
+        return new AdminPermission(action, _ -> Resource.global(type, ""));
+    }
+
+    private static String name(AdminRequest request) {
+        return request.pathParams().isEmpty() ? "" : request.pathParam(0);
+    }
+
+    public boolean isOpen() {
+        return action == null;
+    }
+
+    /// Decides on a request. Responds with 403 and returns false if it is denied.
+    public boolean authorize(AdminRequest request) throws BadRequestException {
+        return action == null || request.authorize(action, resource.resolve(request));
+    }
+
+    /// Returns the roles that include an action, for error messages.
+    public static String rolesFor(Action action) {
+        return Authorizer.rolesFor(action).stream()
+                .map(Enum::name)
                 .collect(Collectors.joining(", "));
     }
 }

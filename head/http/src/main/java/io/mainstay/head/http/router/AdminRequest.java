@@ -1,6 +1,11 @@
 package io.mainstay.head.http.router;
 
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.AuditLog;
+import io.mainstay.access.api.Authorizer;
+import io.mainstay.access.api.Decision;
 import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.Resource;
 import io.mainstay.head.web.JsonResponses;
 import io.mainstay.head.web.RequestBodyReader;
 import io.mainstay.registry.api.InstanceKey;
@@ -16,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// An admin API request that has been routed and authorized. Confined to the connection's event
+/// An admin API request that has been authenticated and routed. Confined to the connection's event
 /// loop.
 ///
 /// @param pathParams the decoded values of the route's `{placeholders}`, in order
@@ -73,6 +78,51 @@ public record AdminRequest(
     /// Returns the `namespace` query parameter, or `default` if it is missing.
     public String namespace() throws BadRequestException {
         return query("namespace", InstanceKey.DEFAULT_NAMESPACE);
+    }
+
+    /// Asks the [Authorizer]. Responds with 403 and returns false if the request is denied.
+    public boolean authorize(Action action, Resource resource) {
+        Decision decision = Authorizer.authorize(principal, action, resource);
+        switch (decision) {
+            case ALLOWED -> {}
+            case DENIED_BY_ROLE ->
+                    respondError(
+                            403,
+                            "role",
+                            "user '%s' with role %s is not authorized for %s %s"
+                                    .formatted(
+                                            principal.displayName(),
+                                            principal.role(),
+                                            http.method(),
+                                            http.path()),
+                            AdminPermission.rolesFor(action));
+            case DENIED_BY_NAMESPACE ->
+                    respondError(
+                            403,
+                            "namespace",
+                            "user '%s' is not authorized for namespace '%s'"
+                                    .formatted(principal.displayName(), resource.namespace()),
+                            "namespace=" + String.join(", ", principal.namespaces()));
+        }
+        return decision.isAllowed();
+    }
+
+    /// Returns whether Kafka ACLs, znode ACLs and permissions in virtual hosts apply to the caller.
+    public boolean isSubjectToAcls() {
+        return !Authorizer.isClusterOperator(principal);
+    }
+
+    /// Responds with 403 to a request that the role allows but an ACL or a permission in a virtual
+    /// host does not, and writes it to the audit log.
+    ///
+    /// @param operation the denied operation, such as `read topic 'orders'`
+    public void denyByAcl(String operation) {
+        AuditLog.denied(principal.name(), operation, "no permission");
+        respondError(
+                403,
+                "acl",
+                "user '%s' has no permission to %s".formatted(principal.displayName(), operation),
+                "an ADMIN, or an OPERATOR that is not bound to namespaces");
     }
 
     /// Returns whether the client sent `If-None-Match: *`, to create a resource but never update

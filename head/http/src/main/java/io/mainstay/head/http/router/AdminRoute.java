@@ -1,5 +1,6 @@
 package io.mainstay.head.http.router;
 
+import io.mainstay.access.api.Action;
 import io.mainstay.head.web.HttpRoute;
 import io.vertx.core.http.HttpMethod;
 
@@ -43,12 +44,12 @@ public record AdminRoute(
 
     /// Returns whether the route requires authentication even on an open port once any user exists.
     public boolean requiresUserIfAny() {
-        return switch (permission) {
-            case OPEN -> false;
-            case ADMINISTER -> true;
-            case READ, READ_NAMESPACE, CHANGE, CHANGE_NAMESPACE, LOCK ->
-                    !isCoordinationRoute() && ANONYMOUS_RESOURCES.stream().noneMatch(this::isUnder);
-        };
+        if (permission.isOpen()) {
+            return false;
+        }
+        return permission.action() == Action.ADMINISTER
+                || (!isCoordinationRoute()
+                        && ANONYMOUS_RESOURCES.stream().noneMatch(this::isUnder));
     }
 
     /// Returns whether the route exposes what the ZooKeeper port does: znodes, locks, sessions or
@@ -68,7 +69,7 @@ public record AdminRoute(
         return requested.equals(method)
                 || (requested == HttpMethod.HEAD
                         && method == HttpMethod.GET
-                        && permission == AdminPermission.OPEN);
+                        && permission.isOpen());
     }
 
     /// Returns whether the path is a ZooKeeper command that needs no user on an open port.

@@ -1,5 +1,7 @@
 package io.mainstay.head.http.topics;
 
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.ResourceType;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
@@ -23,7 +25,8 @@ import java.util.function.Consumer;
 /// Lists and describes consumer groups, and resets their offsets, under `/api/v1/messaging/groups`.
 ///
 /// @param logs `null` if this node serves no topics, as is `groups`
-record ConsumerGroupAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGroupAdmin groups) {
+record ConsumerGroupAdminCalls(
+        @Nullable TopicStore logs, @Nullable ConsumerGroupAdmin groups, KafkaAclGuard acls) {
 
     private static final String GROUPS = "/api/v1/messaging/groups";
     private static final String GROUP = GROUPS + "/{group}";
@@ -34,21 +37,21 @@ record ConsumerGroupAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGrou
                 TopicRouteFactory.route(
                         HttpMethod.GET,
                         GROUPS,
-                        AdminPermission.READ,
+                        AdminPermission.inDefault(Action.MONITOR, ResourceType.CONSUMER_GROUP),
                         ResponseType.pageOf(ConsumerGroupJson.class),
                         groups,
                         ConsumerGroupAdminCalls::groups),
                 TopicRouteFactory.route(
                         HttpMethod.GET,
                         GROUP,
-                        AdminPermission.READ,
+                        AdminPermission.inDefault(Action.MONITOR, ResourceType.CONSUMER_GROUP),
                         ResponseType.of(ConsumerGroupDetailsJson.class),
                         groups,
                         ConsumerGroupAdminCalls::showGroup),
                 TopicRouteFactory.route(
                         HttpMethod.PUT,
                         GROUP_OFFSETS,
-                        AdminPermission.CHANGE,
+                        AdminPermission.inDefault(Action.OPERATE, ResourceType.CONSUMER_GROUP),
                         ResponseType.of(OffsetResetJson.class),
                         groups,
                         this::resetOffsets));
@@ -103,6 +106,9 @@ record ConsumerGroupAdminCalls(@Nullable TopicStore logs, @Nullable ConsumerGrou
     }
 
     private void resetOffsets(AdminRequest request, ConsumerGroupAdmin service) {
+        if (!acls.authorizeCommit(request, request.pathParam(0), request.pathParam(1))) {
+            return;
+        }
         TopicView topic = logs == null ? null : logs.topics().topic(request.pathParam(1));
         if (topic == null) {
             request.respondError(

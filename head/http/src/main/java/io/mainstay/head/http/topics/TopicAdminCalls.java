@@ -1,12 +1,16 @@
 package io.mainstay.head.http.topics;
 
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.ResourceType;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.ListPager;
 import io.mainstay.head.http.router.NamedJson;
 import io.mainstay.head.http.router.ResponseType;
+import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicChangeOutcome;
@@ -26,7 +30,7 @@ import java.util.function.Consumer;
 /// Manages topics under `/api/v1/messaging/topics`.
 ///
 /// @param logs `null` if this node serves no topics
-record TopicAdminCalls(@Nullable TopicStore logs) {
+record TopicAdminCalls(@Nullable TopicStore logs, KafkaAclGuard acls) {
 
     private static final String TOPICS = "/api/v1/messaging/topics";
     private static final String TOPIC = TOPICS + "/{topic}";
@@ -37,38 +41,38 @@ record TopicAdminCalls(@Nullable TopicStore logs) {
                 TopicRouteFactory.route(
                         HttpMethod.GET,
                         TOPICS,
-                        AdminPermission.READ,
+                        AdminPermission.inDefault(Action.MONITOR, ResourceType.TOPIC),
                         ResponseType.pageOf(TopicJson.class),
                         logs,
                         TopicAdminCalls::listTopics),
                 TopicRouteFactory.route(
                         HttpMethod.GET,
                         TOPIC,
-                        AdminPermission.READ,
+                        AdminPermission.inDefault(Action.MONITOR, ResourceType.TOPIC),
                         ResponseType.of(TopicDetailsJson.class),
                         logs,
                         TopicAdminCalls::showTopic),
                 TopicRouteFactory.route(
                         HttpMethod.PUT,
                         TOPIC,
-                        AdminPermission.CHANGE,
+                        AdminPermission.inDefault(Action.OPERATE, ResourceType.TOPIC),
                         ResponseType.of(NamedJson.class),
                         logs,
-                        TopicAdminCalls::put),
+                        this::put),
                 TopicRouteFactory.route(
                         HttpMethod.DELETE,
                         TOPIC,
-                        AdminPermission.CHANGE,
+                        AdminPermission.inDefault(Action.OPERATE, ResourceType.TOPIC),
                         ResponseType.of(NamedJson.class),
                         logs,
-                        TopicAdminCalls::delete),
+                        this::delete),
                 TopicRouteFactory.route(
                         HttpMethod.GET,
                         RECORDS,
-                        AdminPermission.CHANGE,
+                        AdminPermission.inDefault(Action.OPERATE, ResourceType.TOPIC),
                         ResponseType.of(TopicRecordsJson.class),
                         logs,
-                        TopicRecordCalls::browse));
+                        this::browse));
     }
 
     private static void listTopics(AdminRequest request, TopicStore logs) {
@@ -119,7 +123,7 @@ record TopicAdminCalls(@Nullable TopicStore logs) {
     }
 
     /// Creates the topic or, if it exists, adds partitions and applies the given settings.
-    private static void put(AdminRequest request, TopicStore logs) {
+    private void put(AdminRequest request, TopicStore logs) {
         request.readBody(
                 TopicRouteFactory.BODY_BYTES,
                 body -> {
@@ -128,6 +132,9 @@ record TopicAdminCalls(@Nullable TopicStore logs) {
                     body.rejectUnknownFields();
                     String name = request.pathParam(0);
                     TopicView existing = logs.topics().topic(name);
+                    if (!authorizePut(request, existing, partitions, settings)) {
+                        return;
+                    }
                     if (existing == null) {
                         int partitionCount = Math.max(1, partitions);
                         change(
@@ -146,13 +153,37 @@ record TopicAdminCalls(@Nullable TopicStore logs) {
                 });
     }
 
+    private boolean authorizePut(
+            AdminRequest request,
+            @Nullable TopicView existing,
+            int partitions,
+            Map<String, String> settings) {
+        String name = request.pathParam(0);
+        if (existing == null) {
+            return acls.authorizeTopic(request, KafkaAcl.CREATE, "create", name);
+        }
+        boolean grows = partitions != 0 && partitions != existing.partitions();
+        if (grows && !acls.authorizeTopic(request, KafkaAcl.ALTER, "add partitions to", name)) {
+            return false;
+        }
+        return settings.isEmpty()
+                || acls.authorizeTopic(request, KafkaAcl.ALTER_CONFIGS, "configure", name);
+    }
+
+    private void browse(AdminRequest request, TopicStore logs) throws BadRequestException {
+        if (acls.authorizeTopic(request, KafkaAcl.READ, "read", request.pathParam(0))) {
+            TopicRecordCalls.browse(request, logs);
+        }
+    }
+
     private static void configure(
             AdminRequest request, TopicStore logs, String name, Map<String, String> settings) {
         change(request, logs, new TopicChange.Configure(name, new TreeMap<>(settings)));
     }
 
-    private static void delete(AdminRequest request, TopicStore logs) {
-        if (findTopic(request, logs) != null) {
+    private void delete(AdminRequest request, TopicStore logs) {
+        if (acls.authorizeTopic(request, KafkaAcl.DELETE, "delete", request.pathParam(0))
+                && findTopic(request, logs) != null) {
             change(request, logs, new TopicChange.Delete(request.pathParam(0)));
         }
     }

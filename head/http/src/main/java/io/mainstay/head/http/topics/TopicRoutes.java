@@ -2,6 +2,7 @@ package io.mainstay.head.http.topics;
 
 import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.TopicStore;
 
@@ -15,10 +16,11 @@ public final class TopicRoutes {
 
     public static List<AdminRoute> of(AdminContext context) {
         TopicStore topics = context.find(TopicStore.class);
+        KafkaAclGuard acls = new KafkaAclGuard(context.find(AclStore.class));
         List<AdminRoute> routes = new ArrayList<>();
-        routes.addAll(new TopicAdminCalls(topics).routes());
+        routes.addAll(new TopicAdminCalls(topics, acls).routes());
         routes.addAll(
-                new ConsumerGroupAdminCalls(topics, context.find(ConsumerGroupAdmin.class))
+                new ConsumerGroupAdminCalls(topics, context.find(ConsumerGroupAdmin.class), acls)
                         .routes());
         return routes;
     }

@@ -1,5 +1,7 @@
 package io.mainstay.head.http.transactions;
 
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.ResourceType;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
@@ -35,19 +37,19 @@ record JobCalls(@Nullable GlobalTransactionCoordinator transactions) {
                 route(
                         HttpMethod.GET,
                         "",
-                        AdminPermission.READ,
+                        AdminPermission.inDefault(Action.MONITOR, ResourceType.JOB),
                         ResponseType.pageOf(JobJson.class),
                         JobCalls::list),
                 route(
                         HttpMethod.PUT,
                         "/{job}",
-                        AdminPermission.CHANGE,
+                        AdminPermission.inDefault(Action.OPERATE, ResourceType.JOB),
                         ResponseType.of(NamedJson.class),
                         JobCalls::put),
                 route(
                         HttpMethod.DELETE,
                         "/{job}",
-                        AdminPermission.CHANGE,
+                        AdminPermission.inDefault(Action.OPERATE, ResourceType.JOB),
                         ResponseType.of(NamedJson.class),
                         JobCalls::remove));
     }

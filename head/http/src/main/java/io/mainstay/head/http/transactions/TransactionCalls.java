@@ -1,5 +1,7 @@
 package io.mainstay.head.http.transactions;
 
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.ResourceType;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
@@ -51,19 +53,19 @@ final class TransactionCalls {
                         HttpMethod.GET,
                         "/api/v1/transaction-differences",
                         "",
-                        AdminPermission.READ,
+                        AdminPermission.inDefault(Action.MONITOR, ResourceType.TRANSACTION),
                         ResponseType.pageOf(DiscrepancyJson.class),
                         TransactionCalls::listDiscrepancies),
                 route(
                         HttpMethod.GET,
                         "",
-                        AdminPermission.READ,
+                        AdminPermission.inDefault(Action.MONITOR, ResourceType.TRANSACTION),
                         ResponseType.of(TransactionsJson.class),
                         this::list),
                 route(
                         HttpMethod.GET,
                         "/{gid}",
-                        AdminPermission.READ,
+                        AdminPermission.inDefault(Action.MONITOR, ResourceType.TRANSACTION),
                         ResponseType.of(TransactionJson.class),
                         this::show),
                 operationRoute(OperatorAction.RETRY),
@@ -76,7 +78,7 @@ final class TransactionCalls {
         return route(
                 HttpMethod.POST,
                 "/{gid}/" + lowerCaseName(action),
-                AdminPermission.CHANGE,
+                AdminPermission.inDefault(Action.OPERATE, ResourceType.TRANSACTION),
                 ResponseType.of(TransactionJson.class),
                 (service, request) -> operate(service, request, action));
     }

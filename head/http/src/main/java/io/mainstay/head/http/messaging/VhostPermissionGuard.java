@@ -1,0 +1,58 @@
+package io.mainstay.head.http.messaging;
+
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.Resource;
+import io.mainstay.access.api.ResourceType;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.messaging.api.ExchangeView;
+import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopologyView;
+import io.mainstay.messaging.api.TopologyView.Operation;
+import io.mainstay.messaging.api.VhostView;
+
+/// Lets a bound operator read through the admin API only the messages that it could read over
+/// AMQP. Each method responds with 403 and returns false if it may not.
+final class VhostPermissionGuard {
+
+    private VhostPermissionGuard() {}
+
+    /// Authorizes reading the queue named in the path, and the topic that it exposes, if any.
+    static boolean authorizeRead(AdminRequest request, Messaging messaging, VhostView vhost) {
+        if (!request.isSubjectToAcls()) {
+            return true;
+        }
+        String name = request.pathParam(0);
+        TopologyView view = messaging.topology().view();
+        if (!view.isPermitted(request.principal().name(), vhost.name(), Operation.READ, name)) {
+            request.denyByAcl("read queue '%s' in virtual host '%s'".formatted(name, vhost.name()));
+            return false;
+        }
+        QueueView queue = vhost.queue(name);
+        String topic = queue == null ? null : queue.topic();
+        return topic == null
+                || request.authorize(Action.MESSAGE, Resource.inDefault(ResourceType.TOPIC, topic));
+    }
+
+    /// Authorizes a binding, which copies an exchange's messages to a queue that the caller may be
+    /// able to read. Without permissions in the virtual host it can read none, so it may bind.
+    static boolean authorizeBind(
+            AdminRequest request, Messaging messaging, VhostView vhost, String source, String key) {
+        String user = request.principal().name();
+        TopologyView view = messaging.topology().view();
+        if (!request.isSubjectToAcls() || view.permission(user, vhost.name()) == null) {
+            return true;
+        }
+        ExchangeView exchange = vhost.exchange(source);
+        boolean isTopic = exchange != null && exchange.routing() == ExchangeView.Routing.TOPIC;
+        if (view.isPermitted(user, vhost.name(), Operation.READ, source)
+                && (!isTopic
+                        || view.isTopicPermitted(
+                                user, vhost.name(), source, Operation.READ, key))) {
+            return true;
+        }
+        request.denyByAcl(
+                "read exchange '%s' in virtual host '%s'".formatted(source, vhost.name()));
+        return false;
+    }
+}

@@ -1,0 +1,49 @@
+package io.mainstay.head.http.topics;
+
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.web.RemoteAddresses;
+import io.mainstay.topics.api.AclStore;
+import io.mainstay.topics.api.KafkaAcl;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.InetSocketAddress;
+
+/// Applies Kafka ACLs to the admin API callers that are subject to them. Each method responds with
+/// 403 and returns false if the ACLs deny the operation.
+///
+/// @param store `null` if this node serves no topics
+record KafkaAclGuard(@Nullable AclStore store) {
+
+    /// @param operation an operation code of [KafkaAcl]
+    /// @param verb the operation in the error message
+    boolean authorizeTopic(AdminRequest request, byte operation, String verb, String topic) {
+        return authorize(request, operation, KafkaAcl.TOPIC, topic, verb + " topic");
+    }
+
+    /// Requires what a Kafka client needs to commit offsets.
+    boolean authorizeCommit(AdminRequest request, String group, String topic) {
+        return authorize(request, KafkaAcl.READ, KafkaAcl.GROUP, group, "use consumer group")
+                && authorizeTopic(request, KafkaAcl.READ, "read", topic);
+    }
+
+    private boolean authorize(
+            AdminRequest request, byte operation, byte type, String name, String description) {
+        String user = "User:" + request.principal().name();
+        if (!request.isSubjectToAcls()
+                || (store != null
+                        && store.current().isAllowed(user, host(request), operation, type, name))) {
+            return true;
+        }
+        request.denyByAcl(description + " '" + name + "'");
+        return false;
+    }
+
+    /// Formats the client's address as the Kafka listener does.
+    private static String host(AdminRequest request) {
+        return RemoteAddresses.of(request.http()) instanceof InetSocketAddress remote
+                        && !remote.isUnresolved()
+                ? remote.getAddress().getHostAddress()
+                : "";
+    }
+}
