@@ -27,7 +27,7 @@ final class ReplicaLocator {
     /// Limits how long requests go to a node that has failed or lost the leadership.
     private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /// What a node has of a group. The numbers are sent to other nodes.
+    /// The state of a node's replica of a group. The numbers are sent to other nodes.
     enum Presence implements NumberedEnum {
         /// No replica, or one that has not heard from a leader recently.
         NONE(0),

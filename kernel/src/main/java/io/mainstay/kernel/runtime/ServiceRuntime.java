@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
-/// What the [replicated services][ReplicatedService] of one node share: its replicas, one timer
+/// The shared state of the [replicated services][ReplicatedService] of one node: its replicas, one timer
 /// thread, and the calls to and from other nodes. Thread-safe.
 public final class ServiceRuntime implements AutoCloseable {
 

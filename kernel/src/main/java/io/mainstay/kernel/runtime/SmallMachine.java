@@ -18,7 +18,7 @@ public abstract class SmallMachine<C, R> implements StateMachine<C, R> {
     private static final int SNAPSHOT_VERSION = 1;
     private static final int INITIAL_BUFFER_BYTES = 256;
 
-    /// A snapshot is passed on in parts of about this size.
+    /// A snapshot is written in parts of about this size.
     private static final int PART_BYTES = 64 << 10;
 
     /// Writes the whole state, in a deterministic order.

@@ -1,4 +1,6 @@
 package io.mainstay.server.node;
+import java.util.function.Predicate;
+import io.mainstay.head.base.Endpoint;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.cli.BuildInfo;
@@ -260,16 +262,18 @@ public final class ServerNode implements StartedNode {
     }
 
     private void registerOutboundServices(NodeConfig config, NodeCore core, Vertx vertx) {
-        OutboundPolicy policy =
-                OutboundPolicy.of(
-                        config.values().list(OutboundPolicy.ALLOW_LIST.key()),
-                        !config.isExposed(),
-                        port -> heads.endpoints().stream().anyMatch(own -> own.port() == port));
-        core.services().register(OutboundPolicy.class, policy);
-        core.services()
-                .register(
-                        JwksCache.class,
-                        JwksCache.of(new GuardedDownloader(vertx, policy), core.platform()));
+        core.services().register(OutboundPolicy.class, outboundPolicy(config, _ -> true));
+        // An issuer's keys may be served through a route of the gateway.
+        OutboundPolicy forKeys = outboundPolicy(config, own -> !own.id().startsWith("gateway"));
+        core.services().register(JwksCache.class, JwksCache.of(new GuardedDownloader(vertx, forKeys), core.platform()));
+    }
+
+    /// @param isProtected selects the node's own listeners that must not be called
+    private OutboundPolicy outboundPolicy(NodeConfig config, Predicate<Endpoint> isProtected) {
+        return OutboundPolicy.of(
+                config.values().list(OutboundPolicy.ALLOW_LIST.key()),
+                !config.isExposed(),
+                port -> heads.endpoints().stream().anyMatch(own -> own.port() == port && isProtected.test(own)));
     }
 
     /// Watches the resources of all nodes, and keeps leadership off those that are impaired.

@@ -1,6 +1,6 @@
 package io.mainstay.access.api;
 
-/// What a request does to a [Resource]. [Authorizer] has the roles that may do it.
+/// An operation on a [Resource]. [Authorizer] has the roles that may perform it.
 public enum Action {
     /// Read as an application does: discover services, consume records, read znodes.
     READ,

@@ -24,6 +24,9 @@ final class ZooKeeperAuthorizer {
     /// Set after a login with credentials from the node's settings instead of those of a user.
     private @Nullable Principal configured;
 
+    /// Once a user has logged in, its role decides, also after the user is deleted.
+    private boolean hasUser;
+
     ZooKeeperAuthorizer(Authenticator authenticator) {
         this.authenticator = authenticator;
         this.user = new ConnectionPrincipal(authenticator);
@@ -31,6 +34,7 @@ final class ZooKeeperAuthorizer {
 
     void logIn(Principal principal) {
         user.logIn(principal);
+        hasUser = true;
     }
 
     /// Logs in a user of `zookeeper.sasl-users` or the super user, who are applications.
@@ -54,7 +58,7 @@ final class ZooKeeperAuthorizer {
         if (!authenticator.isRequired()) {
             return true;
         }
-        Principal principal = configured == null ? user.current() : configured;
+        Principal principal = hasUser ? user.current() : configured;
         return principal != null && Authorizer.authorize(principal, action, ZNODES).isAllowed();
     }
 }

@@ -1,4 +1,6 @@
 package io.mainstay.it.zookeeper.differential;
+import org.apache.zookeeper.proto.GetDataRequest;
+import org.apache.zookeeper.KeeperException;
 
 import org.apache.jute.Record;
 import org.apache.zookeeper.ZooDefs.OpCode;
@@ -166,7 +168,7 @@ final class ZooKeeperScript {
                         client.session.getSessionId(), client.session.getPasswd(), client.seen);
         List<List<String>> watched = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
-            watched.add(requests.somePaths());
+            watched.add(i < 3 ? readable(client, requests.somePaths()) : requests.somePaths());
         }
         ZooKeeperWireClient.Response response =
                 client.wire.call(
@@ -182,5 +184,18 @@ final class ZooKeeperScript {
                 client,
                 "comes back (%d ms) with %s -> %d"
                         .formatted(session.getTimeOut(), watched, response.header().getErr()));
+    }
+
+    /// Leaves out the znodes that the client may not read. ZooKeeper reports their missed changes
+    /// when a one-time watch is restored, and Mainstay deliberately does not.
+    private static List<String> readable(Client client, List<String> paths) throws IOException {
+        List<String> readable = new ArrayList<>();
+        for (String path : paths) {
+            int error = client.wire.call(OpCode.getData, new GetDataRequest(path, false)).header().getErr();
+            if (error != KeeperException.Code.NOAUTH.intValue()) {
+                readable.add(path);
+            }
+        }
+        return readable;
     }
 }

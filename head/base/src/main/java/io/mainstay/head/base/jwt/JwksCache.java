@@ -1,4 +1,5 @@
 package io.mainstay.head.base.jwt;
+import java.util.Set;
 
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Platform;
@@ -26,6 +27,7 @@ public final class JwksCache {
 
     private static final Logger LOG = LoggerFactory.getLogger(JwksCache.class);
     private static final String ISSUER_PREFIX = "issuer:";
+    private static final Set<String> LOOPBACK_HOSTS = Set.of("localhost", "127.0.0.1", "[::1]");
     private static final long MAX_AGE_NANOS = TimeUnit.MINUTES.toNanos(5);
     private static final long MAX_WAIT_SECONDS = 15;
 
@@ -152,7 +154,9 @@ public final class JwksCache {
             String issuer = location.substring(ISSUER_PREFIX.length()).replaceAll("/$", "");
             URI configuration = URI.create(issuer + "/.well-known/openid-configuration");
             URI keys = URI.create(JwtVerifier.jwksUri(text(configuration, true)));
-            return text(keys, Objects.equals(keys.getHost(), configuration.getHost()));
+            // An issuer on this machine may use any of its names.
+            String host = configuration.getHost();
+            return text(keys, Objects.equals(keys.getHost(), host) || (host != null && LOOPBACK_HOSTS.contains(host)));
         }
 
         private String text(URI url, boolean configured) throws IOException {

@@ -1,4 +1,6 @@
 package io.mainstay.head.base.jwt;
+import java.util.HashMap;
+import java.util.Set;
 
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
@@ -124,7 +126,10 @@ final class JwtVerifier {
 
     private static JwtResult verifyClaims(SignedJWT token, JwtRequirements required, long nowMs)
             throws ParseException {
-        JWTClaimsSet claims = token.getJWTClaimsSet();
+        // Nimbus would reject a token for the type of a claim that is not checked, such as `jti`.
+        Map<String, Object> checked = new HashMap<>(JSONObjectUtils.parse(token.getPayload().toString()));
+        checked.keySet().retainAll(Set.of("exp", "nbf", "iss", "aud"));
+        JWTClaimsSet claims = JWTClaimsSet.parse(checked);
         if (claims.getExpirationTime() == null
                 || claims.getExpirationTime().getTime() <= nowMs - MAX_CLOCK_SKEW_MS) {
             return new Rejected("The token has expired");
