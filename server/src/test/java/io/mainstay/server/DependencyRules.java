@@ -215,9 +215,12 @@ final class DependencyRules {
                                     resideInAPackage(own)
                                             .and(
                                                     not(
-                                                            resideInAPackage(
-                                                                    root + "." + domain
-                                                                            + ".api..")))));
+                                                            resideInAnyPackage(
+                                                                    root + "." + domain + ".api..",
+                                                                    // The value types in the
+                                                                    // signatures of its API.
+                                                                    root
+                                                                            + ".messaging.message..")))));
             rules.put(
                     domain + " shows heads no inner room",
                     noClasses()

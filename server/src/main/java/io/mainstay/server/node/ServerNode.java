@@ -1,6 +1,4 @@
 package io.mainstay.server.node;
-import java.util.function.Predicate;
-import io.mainstay.head.base.Endpoint;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.cli.BuildInfo;
@@ -9,6 +7,7 @@ import io.mainstay.common.NodeServices;
 import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.head.base.AccessAuthenticator;
 import io.mainstay.head.base.ClusterAdmin;
+import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadContext.NodeIdentity;
 import io.mainstay.head.base.NodeBackup;
@@ -65,6 +64,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// A running node: starts its [NodeCore] and then its heads (protocol listeners), and stops them in
@@ -265,7 +265,10 @@ public final class ServerNode implements StartedNode {
         core.services().register(OutboundPolicy.class, outboundPolicy(config, _ -> true));
         // An issuer's keys may be served through a route of the gateway.
         OutboundPolicy forKeys = outboundPolicy(config, own -> !own.id().startsWith("gateway"));
-        core.services().register(JwksCache.class, JwksCache.of(new GuardedDownloader(vertx, forKeys), core.platform()));
+        core.services()
+                .register(
+                        JwksCache.class,
+                        JwksCache.of(new GuardedDownloader(vertx, forKeys), core.platform()));
     }
 
     /// @param isProtected selects the node's own listeners that must not be called
@@ -273,7 +276,9 @@ public final class ServerNode implements StartedNode {
         return OutboundPolicy.of(
                 config.values().list(OutboundPolicy.ALLOW_LIST.key()),
                 !config.isExposed(),
-                port -> heads.endpoints().stream().anyMatch(own -> own.port() == port && isProtected.test(own)));
+                port ->
+                        heads.endpoints().stream()
+                                .anyMatch(own -> own.port() == port && isProtected.test(own)));
     }
 
     /// Watches the resources of all nodes, and keeps leadership off those that are impaired.

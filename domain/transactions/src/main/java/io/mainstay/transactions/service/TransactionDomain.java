@@ -11,9 +11,15 @@ import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
+import io.mainstay.messaging.api.HalfMessageStore;
+import io.mainstay.messaging.api.Messaging;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.Stats;
+import io.mainstay.transactions.api.QueueAddress;
 import io.mainstay.transactions.api.RowLocks;
+import io.mainstay.transactions.api.StoppableBranchCaller;
+import io.mainstay.transactions.calls.HalfMessageTransactions;
+import io.mainstay.transactions.calls.QueueBranchCaller;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,6 +35,8 @@ public final class TransactionDomain implements Domain {
     private final TransactionService transactions;
     private final RowLockService locks;
     private final List<ReplicatedService<?, ?>> services = new ArrayList<>();
+
+    private Runnable stopQueueBranches = () -> {};
 
     private TransactionDomain(DomainContext context) {
         this.context = context;
@@ -78,6 +86,24 @@ public final class TransactionDomain implements Domain {
         transactions.start(runtime, groups.nodeId());
         context.services().register(GlobalTransactionCoordinator.class, transactions);
         context.services().register(RowLocks.class, locks);
+        context.services()
+                .find(Messaging.class)
+                .ifPresent(messaging -> startQueueBranches(messaging, runtime));
+    }
+
+    private void startQueueBranches(Messaging messaging, ServiceRuntime runtime) {
+        QueueBranchCaller queues = new QueueBranchCaller(context.platform(), messaging);
+        StoppableBranchCaller stoppable = new StoppableBranchCaller(queues);
+        stopQueueBranches =
+                () -> {
+                    stoppable.close();
+                    queues.close();
+                };
+        runtime.every(ServiceRuntime.TICK, queues::expireChecks);
+        transactions.registerCaller(QueueAddress.SCHEME, stoppable);
+        transactions.registerCaller(QueueAddress.MESSAGE_SCHEME, stoppable);
+        context.services()
+                .register(HalfMessageStore.class, new HalfMessageTransactions(transactions));
     }
 
     @Override
@@ -155,6 +181,7 @@ public final class TransactionDomain implements Domain {
 
     @Override
     public void close() {
+        stopQueueBranches.run();
         services.forEach(ReplicatedService::close);
     }
 }

@@ -11,19 +11,18 @@ import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.web.WebServer;
 import io.mainstay.head.web.WebServerConfig;
-import io.mainstay.messaging.api.HalfMessageStore;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.transactions.api.BranchCaller;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+import io.mainstay.transactions.api.StoppableBranchCaller;
 import io.vertx.core.Vertx;
 
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Starts the listener for dtm's HTTP API, and registers the callers for HTTP, gRPC and queue
-/// branches.
+/// Starts the listener for dtm's HTTP API, and registers the callers for HTTP and gRPC branches.
 public final class DtmHeadFactory implements HeadFactory {
 
     private static final HeadPort PORT =
@@ -77,14 +76,6 @@ public final class DtmHeadFactory implements HeadFactory {
                         "grpc")) {
             transactions.registerCaller(scheme, http);
         }
-        QueueBranchCaller queues =
-                new QueueBranchCaller(vertx, context.services().get(Messaging.class));
-        context.resources().accept(queues);
-        BranchCaller messages = stopOnShutdown(context, queues);
-        transactions.registerCaller(QueueAddress.SCHEME, messages);
-        transactions.registerCaller(QueueAddress.MESSAGE_SCHEME, messages);
-        context.services()
-                .register(HalfMessageStore.class, new HalfMessageTransactions(transactions));
     }
 
     /// Parts are closed in reverse order, so the result is closed before `caller`.

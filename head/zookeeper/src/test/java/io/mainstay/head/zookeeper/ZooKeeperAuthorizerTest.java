@@ -1,6 +1,5 @@
 package io.mainstay.head.zookeeper;
-import java.util.function.Consumer;
-import org.junit.jupiter.api.Test;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.access.api.Principal;
@@ -8,6 +7,10 @@ import io.mainstay.access.api.Role;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.function.Consumer;
 
 class ZooKeeperAuthorizerTest {
 

@@ -1,11 +1,11 @@
 package io.mainstay.it.zookeeper.differential;
-import org.apache.zookeeper.proto.GetDataRequest;
-import org.apache.zookeeper.KeeperException;
 
 import org.apache.jute.Record;
+import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.proto.AuthPacket;
 import org.apache.zookeeper.proto.ConnectResponse;
+import org.apache.zookeeper.proto.GetDataRequest;
 import org.apache.zookeeper.proto.SetWatches2;
 
 import java.io.EOFException;
@@ -191,7 +191,11 @@ final class ZooKeeperScript {
     private static List<String> readable(Client client, List<String> paths) throws IOException {
         List<String> readable = new ArrayList<>();
         for (String path : paths) {
-            int error = client.wire.call(OpCode.getData, new GetDataRequest(path, false)).header().getErr();
+            int error =
+                    client.wire
+                            .call(OpCode.getData, new GetDataRequest(path, false))
+                            .header()
+                            .getErr();
             if (error != KeeperException.Code.NOAUTH.intValue()) {
                 readable.add(path);
             }

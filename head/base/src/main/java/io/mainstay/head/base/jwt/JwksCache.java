@@ -1,5 +1,4 @@
 package io.mainstay.head.base.jwt;
-import java.util.Set;
 
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Platform;
@@ -14,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.text.ParseException;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -156,7 +156,10 @@ public final class JwksCache {
             URI keys = URI.create(JwtVerifier.jwksUri(text(configuration, true)));
             // An issuer on this machine may use any of its names.
             String host = configuration.getHost();
-            return text(keys, Objects.equals(keys.getHost(), host) || (host != null && LOOPBACK_HOSTS.contains(host)));
+            return text(
+                    keys,
+                    Objects.equals(keys.getHost(), host)
+                            || (host != null && LOOPBACK_HOSTS.contains(host)));
         }
 
         private String text(URI url, boolean configured) throws IOException {

@@ -1,6 +1,4 @@
 package io.mainstay.head.base.jwt;
-import java.util.HashMap;
-import java.util.Set;
 
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
@@ -20,9 +18,11 @@ import org.slf4j.LoggerFactory;
 import java.security.GeneralSecurityException;
 import java.text.ParseException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /// Verifies signed JWTs in compact form (RFC 7515, 7519) with the keys of one JWK set. Immutable,
@@ -127,7 +127,8 @@ final class JwtVerifier {
     private static JwtResult verifyClaims(SignedJWT token, JwtRequirements required, long nowMs)
             throws ParseException {
         // Nimbus would reject a token for the type of a claim that is not checked, such as `jti`.
-        Map<String, Object> checked = new HashMap<>(JSONObjectUtils.parse(token.getPayload().toString()));
+        Map<String, Object> checked =
+                new HashMap<>(JSONObjectUtils.parse(token.getPayload().toString()));
         checked.keySet().retainAll(Set.of("exp", "nbf", "iss", "aud"));
         JWTClaimsSet claims = JWTClaimsSet.parse(checked);
         if (claims.getExpirationTime() == null

@@ -191,7 +191,8 @@ class JwksCacheTest {
         assertThat(verify(rs256("k", CLAIMS.replace("\"shop\"", "[\"bank\",\"shop\"]"))))
                 .isInstanceOf(Verified.class);
         assertThat(verify(rs256("k", CLAIMS.replace("2000", "941")))).isInstanceOf(Verified.class);
-        assertThat(verify(rs256("k", CLAIMS.replace("}", ",\"jti\":7,\"iat\":\"today\"}")))).isInstanceOf(Verified.class);
+        assertThat(verify(rs256("k", CLAIMS.replace("}", ",\"jti\":7,\"iat\":\"today\"}"))))
+                .isInstanceOf(Verified.class);
     }
 
     @ParameterizedTest

@@ -1,22 +1,18 @@
-package io.mainstay.head.dtm;
-
-import io.mainstay.transactions.api.BranchCall;
-import io.mainstay.transactions.api.BranchCaller;
-import io.mainstay.transactions.api.CallResult;
+package io.mainstay.transactions.api;
 
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Stops calling branches when the node shuts down, before the event loops do. Thread-safe.
+/// Stops calling branches when the node shuts down, before the threads of `caller` do. Thread-safe.
 ///
 /// A call that comes later gets no result. The next leader makes it at once, and it does not count
 /// against the transaction's retry limit.
-final class StoppableBranchCaller implements BranchCaller, AutoCloseable {
+public final class StoppableBranchCaller implements BranchCaller, AutoCloseable {
 
     private final BranchCaller caller;
     private volatile boolean isClosed;
 
-    StoppableBranchCaller(BranchCaller caller) {
+    public StoppableBranchCaller(BranchCaller caller) {
         this.caller = caller;
     }
 

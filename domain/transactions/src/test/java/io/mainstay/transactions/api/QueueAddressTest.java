@@ -1,4 +1,4 @@
-package io.mainstay.head.dtm;
+package io.mainstay.transactions.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.mainstay.head.dtm;
+package io.mainstay.transactions.api;
 
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -9,24 +9,24 @@ import java.nio.charset.StandardCharsets;
 ///
 /// @param exchange empty for the default exchange, which routes to the queue named by the routing
 ///     key
-record QueueAddress(String vhost, String exchange, String routingKey) {
+public record QueueAddress(String vhost, String exchange, String routingKey) {
 
-    static final String SCHEME = "queue";
+    public static final String SCHEME = "queue";
 
-    /// The scheme for a payload that is a complete message with properties; see
-    /// [HalfMessageTransactions].
-    static final String MESSAGE_SCHEME = "message";
+    /// The scheme for a payload that is a complete message with properties, as a half message
+    /// is stored.
+    public static final String MESSAGE_SCHEME = "message";
 
     private static final String SCHEME_SEPARATOR = "://";
     private static final String VHOST = "vhost=";
 
-    static boolean isQueueAddress(String target) {
+    public static boolean isQueueAddress(String target) {
         return target.startsWith(SCHEME + SCHEME_SEPARATOR)
                 || target.startsWith(MESSAGE_SCHEME + SCHEME_SEPARATOR);
     }
 
     /// @throws IllegalArgumentException with a message for the client, if the address is malformed
-    static QueueAddress parse(String target) {
+    public static QueueAddress parse(String target) {
         String rest =
                 target.substring(target.indexOf(SCHEME_SEPARATOR) + SCHEME_SEPARATOR.length());
         int query = rest.indexOf('?');
@@ -54,7 +54,7 @@ record QueueAddress(String vhost, String exchange, String routingKey) {
     }
 
     /// Returns the address in the format that [#parse] reads.
-    String format(String scheme) {
+    public String format(String scheme) {
         return scheme
                 + SCHEME_SEPARATOR
                 + percentEncode(exchange)
@@ -66,7 +66,7 @@ record QueueAddress(String vhost, String exchange, String routingKey) {
     }
 
     /// Returns a description for error messages.
-    String describe() {
+    public String describe() {
         return exchange.isEmpty()
                 ? "queue '%s' of virtual host '%s'".formatted(routingKey, vhost)
                 : "exchange '%s' of virtual host '%s' with routing key '%s'"

@@ -1,4 +1,4 @@
-package io.mainstay.head.dtm;
+package io.mainstay.transactions.calls;
 
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.DeliveryListener;
@@ -17,7 +17,6 @@ import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.platform.Secrets;
 import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.CallResult.Kind;
-import io.vertx.core.Context;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,13 +25,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /// This node's reply queue in one virtual host. Senders of transactional messages publish their
 /// responses to check calls here. A check call asks the sender whether its local transaction was
 /// committed.
 ///
-/// The queue exists for as long as this node consumes from it. Confined to its event loop.
+/// The queue exists for as long as this node consumes from it. Confined to the thread of its [QueueBranchCaller].
 final class CheckReplyQueue implements DeliveryListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(CheckReplyQueue.class);
@@ -46,7 +46,7 @@ final class CheckReplyQueue implements DeliveryListener {
     private final Messaging messaging;
     private final QueueSession session;
     private final String vhost;
-    private final Context loop;
+    private final Executor loop;
     private final Map<String, Consumer<CallResult>> pendingReplies = new HashMap<>();
 
     /// Check requests to send once the consumer has subscribed.
@@ -55,7 +55,7 @@ final class CheckReplyQueue implements DeliveryListener {
     private State state = State.NONE;
     private String queue = "";
 
-    CheckReplyQueue(Messaging messaging, QueueSession session, String vhost, Context loop) {
+    CheckReplyQueue(Messaging messaging, QueueSession session, String vhost, Executor loop) {
         this.messaging = messaging;
         this.session = session;
         this.vhost = vhost;
@@ -92,7 +92,7 @@ final class CheckReplyQueue implements DeliveryListener {
                 .change(
                         new TopologyChange.DeclareQueue(
                                 vhost, queue, false, true, "", FieldTable.EMPTY))
-                .thenAccept(outcome -> loop.runOnContext(_ -> onDeclared(outcome)));
+                .thenAccept(outcome -> loop.execute(() -> onDeclared(outcome)));
     }
 
     private void onDeclared(TopologyOutcome outcome) {

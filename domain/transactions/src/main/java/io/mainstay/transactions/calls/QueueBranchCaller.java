@@ -1,4 +1,4 @@
-package io.mainstay.head.dtm;
+package io.mainstay.transactions.calls;
 
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.ExchangeView;
@@ -10,13 +10,15 @@ import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.messaging.message.MessageProperties.Property;
+import io.mainstay.platform.Clock;
+import io.mainstay.platform.Platform;
+import io.mainstay.platform.WorkerPool;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchCaller;
 import io.mainstay.transactions.api.BranchOperation;
 import io.mainstay.transactions.api.CallResult;
 import io.mainstay.transactions.api.CallResult.Kind;
-import io.vertx.core.Context;
-import io.vertx.core.Vertx;
+import io.mainstay.transactions.api.QueueAddress;
 
 import org.jspecify.annotations.Nullable;
 
@@ -26,10 +28,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// Calls a branch (one service's part of a global transaction) by publishing a message. The call
@@ -40,16 +45,24 @@ import java.util.function.Consumer;
 /// with the same `correlation_id`, and with `commit` or `rollback` as the body.
 ///
 /// A message may be delivered twice, with the same message id.
-final class QueueBranchCaller implements BranchCaller, AutoCloseable {
+public final class QueueBranchCaller implements BranchCaller, AutoCloseable {
 
     private static final int PERSISTENT = 2;
     private static final int TRANSIENT = 1;
 
     private final Messaging messaging;
-    private final Context loop;
-    private final Vertx vertx;
+    private final Clock clock;
+    private final WorkerPool thread;
 
-    // Confined to the event loop.
+    /// The number of checks that wait for a reply.
+    private volatile int pendingCheckCount;
+
+    // Confined to `thread`.
+
+    private record PendingCheck(CheckReplyQueue replyQueue, long deadlineNanos) {}
+
+    /// By correlation id.
+    private final Map<String, PendingCheck> pendingChecks = new HashMap<>();
 
     private @Nullable QueueSession session;
     private final Map<String, CheckReplyQueue> replyQueues = new HashMap<>();
@@ -57,10 +70,11 @@ final class QueueBranchCaller implements BranchCaller, AutoCloseable {
     private long sequence;
     private long lastCorrelationId;
 
-    QueueBranchCaller(Vertx vertx, Messaging messaging) {
-        this.vertx = vertx;
+    /// Starts a thread. Call [#expireChecks] periodically.
+    public QueueBranchCaller(Platform platform, Messaging messaging) {
         this.messaging = messaging;
-        this.loop = vertx.getOrCreateContext();
+        this.clock = platform.clock();
+        this.thread = new WorkerPool(platform.threads(), "mainstay-queue-branches", 1);
     }
 
     @Override
@@ -75,8 +89,8 @@ final class QueueBranchCaller implements BranchCaller, AutoCloseable {
 
     @Override
     public void call(BranchCall call, Consumer<CallResult> done) {
-        loop.runOnContext(
-                _ -> {
+        thread.submit(
+                () -> {
                     QueueAddress address = QueueAddress.parse(call.target());
                     if (call.op() == BranchOperation.CHECK) {
                         sendCheck(call, done);
@@ -85,7 +99,7 @@ final class QueueBranchCaller implements BranchCaller, AutoCloseable {
                     } else {
                         publish(
                                 call,
-                                properties(call, call.branch() + "-" + DtmNames.of(call.op()))
+                                properties(call, call.branch() + "-" + operationName(call))
                                         .withDeliveryMode(PERSISTENT),
                                 call.payload(),
                                 -1,
@@ -118,15 +132,20 @@ final class QueueBranchCaller implements BranchCaller, AutoCloseable {
                         UUID.nameUUIDFromBytes(
                                         (call.gid() + " " + id).getBytes(StandardCharsets.UTF_8))
                                 .toString())
-                .withHeaders(headers.with("gid", call.gid()).with("op", DtmNames.of(call.op())));
+                .withHeaders(headers.with("gid", call.gid()).with("op", operationName(call)));
+    }
+
+    /// Uses the names of dtm, whose barriers the consumers use.
+    private static String operationName(BranchCall call) {
+        return call.op() == BranchOperation.CHECK
+                ? "msg"
+                : call.op().name().toLowerCase(Locale.ROOT);
     }
 
     private QueueSession session() {
         QueueSession current = session;
         if (current == null) {
-            current =
-                    messaging.openSession(
-                            task -> loop.runOnContext(_ -> task.run()), "transaction coordinator");
+            current = messaging.openSession(thread::submit, "transaction coordinator");
             session = current;
         }
         return current;
@@ -192,20 +211,20 @@ final class QueueBranchCaller implements BranchCaller, AutoCloseable {
         String vhost = QueueAddress.parse(call.target()).vhost();
         CheckReplyQueue replyQueue =
                 replyQueues.computeIfAbsent(
-                        vhost, name -> new CheckReplyQueue(messaging, session(), name, loop));
+                        vhost,
+                        name -> new CheckReplyQueue(messaging, session(), name, thread::submit));
         String id = Long.toString(++lastCorrelationId);
-        long timer =
-                vertx.setTimer(
-                        call.requestMs(),
-                        _ ->
-                                replyQueue.complete(
-                                        id,
-                                        CallResult.unknown(
-                                                "the sender did not reply to the check call in time")));
+        pendingChecks.put(
+                id,
+                new PendingCheck(
+                        replyQueue,
+                        clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(call.requestMs())));
+        pendingCheckCount = pendingChecks.size();
         replyQueue.expect(
                 id,
                 result -> {
-                    vertx.cancelTimer(timer);
+                    pendingChecks.remove(id);
+                    pendingCheckCount = pendingChecks.size();
                     done.accept(result);
                 },
                 queue ->
@@ -224,14 +243,35 @@ final class QueueBranchCaller implements BranchCaller, AutoCloseable {
                                 }));
     }
 
+    /// Ends the checks whose timeout has expired. Any thread.
+    public void expireChecks() {
+        if (pendingCheckCount > 0) {
+            thread.submit(() -> Map.copyOf(pendingChecks).forEach(this::expireIfDue));
+        }
+    }
+
+    private void expireIfDue(String id, PendingCheck check) {
+        if (clock.nanoTime() - check.deadlineNanos >= 0) {
+            check.replyQueue.complete(
+                    id, CallResult.unknown("the sender did not reply to the check call in time"));
+        }
+    }
+
+    /// Closes the session, which deletes the reply queues, and stops the thread.
     @Override
     public void close() {
-        loop.runOnContext(
-                _ -> {
-                    QueueSession open = session;
-                    if (open != null) {
-                        open.close();
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        thread.submit(
+                () -> {
+                    try {
+                        if (session != null) {
+                            session.close();
+                        }
+                    } finally {
+                        closed.complete(null);
                     }
                 });
+        closed.completeOnTimeout(null, 10, TimeUnit.SECONDS).join();
+        thread.close();
     }
 }

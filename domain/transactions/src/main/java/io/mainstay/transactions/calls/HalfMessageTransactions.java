@@ -1,4 +1,4 @@
-package io.mainstay.head.dtm;
+package io.mainstay.transactions.calls;
 
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.HalfMessageStore;
@@ -6,6 +6,7 @@ import io.mainstay.messaging.message.FieldTableException;
 import io.mainstay.messaging.message.MessageProperties;
 import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+import io.mainstay.transactions.api.QueueAddress;
 import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionMode;
@@ -21,7 +22,7 @@ import java.util.function.Consumer;
 /// Stores the half messages of AMQP clients (messages held until their sender commits) as global
 /// transactions with one branch, which publishes the message. The payload is `properties.body`,
 /// both parts in base64. The half message's id is the transaction's id (gid).
-record HalfMessageTransactions(GlobalTransactionCoordinator transactions)
+public record HalfMessageTransactions(GlobalTransactionCoordinator transactions)
         implements HalfMessageStore {
 
     private static final String BRANCH = "01";
