@@ -3,7 +3,6 @@ package io.mainstay.it;
 import io.mainstay.server.config.ConfigException;
 import io.mainstay.server.config.ConfigLoader;
 import io.mainstay.server.node.ServerNode;
-import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestNode;
 
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.mainstay.kernel.peer;
 
-
 import io.mainstay.kernel.group.transport.RaftFrame;
 import io.mainstay.platform.sim.Fuzzer;
 import io.netty.buffer.ByteBufUtil;

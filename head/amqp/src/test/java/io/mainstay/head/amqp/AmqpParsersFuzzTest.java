@@ -1,6 +1,5 @@
 package io.mainstay.head.amqp;
 
-
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldTableCodec;
 import io.mainstay.messaging.message.FieldTableException;

@@ -1,6 +1,5 @@
 package io.mainstay.head.eureka;
 
-
 import io.mainstay.platform.sim.Fuzzer;
 
 import org.junit.jupiter.api.Test;

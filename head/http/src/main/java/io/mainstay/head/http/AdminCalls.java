@@ -8,7 +8,6 @@ import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.PortAuthenticator;
 import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminJson;
-import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;

@@ -1,6 +1,5 @@
 package io.mainstay.head.seata;
 
-
 import io.mainstay.platform.sim.Fuzzer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
