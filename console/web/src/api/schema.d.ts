@@ -42,6 +42,18 @@ export type Overview = NodeSummary & {
   transactions?: TransactionStats;
 };
 /**
+ * An instance, with the fields of its registration that lists and events omit.
+ */
+export type InstanceDetails = Instance & {
+  /**
+   * Comma-separated virtual addresses; empty if there are none.
+   */
+  vip: string;
+  secureVip: string;
+  labels: Texts;
+  attributes: Texts;
+};
+/**
  * The subscribers with the longest lag, and the totals.
  */
 export type Subscribers = Page & {
@@ -156,6 +168,14 @@ export type RouteList = Page & {
  * A gateway route, with its timeouts.
  */
 export type RouteDetails = RouteSummary & {
+  /**
+   * The `predicates` in structured form, which is unambiguous.
+   */
+  predicateClauses: RouteClause[];
+  /**
+   * The `filters` in structured form.
+   */
+  filterClauses: RouteClause[];
   metadata: {
     [k: string]: string;
   };
@@ -1778,6 +1798,22 @@ export interface RouteTotals {
   clientErrors: number;
   serverErrors: number;
   times: number[];
+}
+/**
+ * A predicate or filter, in the form that a request accepts.
+ */
+export interface RouteClause {
+  name: string;
+  /**
+   * The arguments in order. Positional ones are named `_genkey_0`, `_genkey_1` and so on.
+   */
+  args: {
+    [k: string]: string;
+  };
+  /**
+   * Present if values are replaced with `***`, for a user who may not change routes. A request with this field is rejected.
+   */
+  redacted?: boolean;
 }
 /**
  * A version of the gateway routes.

@@ -338,4 +338,18 @@ class ExitCodeTest {
                 .matches(
                         "(2025|2026)-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d ADDED ORDER o-1 UP h:80\n");
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "registry update A a --port 81, vip",
+        "route update shop --order 1, predicateClauses"
+    })
+    void updateWritesNothingIfAnOlderNodeOmitsAField(String command, String field) {
+        response = "{\"host\":\"h\",\"uri\":\"lb://shop\",\"predicates\":[\"Path=/a\"]}";
+
+        assertThat(runAgainstServer(command)).isEqualTo(ExitCode.FAILED);
+
+        assertThat(err.toString()).contains(field);
+        assertThat(requests).singleElement().asString().startsWith("GET ");
+    }
 }

@@ -33,7 +33,7 @@ class CommandConventionsTest {
                     Map.entry("connection", "list show delete"),
                     Map.entry("exchange", ALL),
                     Map.entry("filter", ALL),
-                    Map.entry("group", "list show"),
+                    Map.entry("group", "list show delete"),
                     Map.entry("job", ALL),
                     Map.entry("permission", ALL),
                     Map.entry("policy", ALL),

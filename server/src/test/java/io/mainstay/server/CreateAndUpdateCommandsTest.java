@@ -1,6 +1,7 @@
 package io.mainstay.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.cli.AdminCliMain;
 import io.mainstay.cli.AdminClient;
@@ -25,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /// Checks against a real node that `update` keeps omitted fields and creates nothing, and that
@@ -62,8 +64,12 @@ class CreateAndUpdateCommandsTest {
 
     /// Runs a command, checks its exit code, and returns its output and errors.
     private static String run(int exitCode, String command) {
+        return runAs(token, exitCode, command);
+    }
+
+    private static String runAs(String userToken, int exitCode, String command) {
         String[] arguments =
-                (command + " --timeout=60 --server=" + url + " --token=" + token).split(" ");
+                (command + " --timeout=60 --server=" + url + " --token=" + userToken).split(" ");
         StringWriter output = new StringWriter();
         PrintWriter writer = new PrintWriter(output);
         int actual =
@@ -180,6 +186,49 @@ class CreateAndUpdateCommandsTest {
     }
 
     @Test
+    void routeUpdateKeepsValuesThatAreAmbiguousAsText() {
+        String route =
+                """
+                {"uri": "lb://shop",
+                 "predicates": ["Path=/l,/k,/j,/i,/h,/g,/f,/e,/d,/c,/b,/a"],
+                 "filters": [
+                   {"name": "AddRequestHeadersIfNotPresent", "args": {"_genkey_0": "X-A:a,X-B:b"}},
+                   {"name": "SetRequestHeader", "args": {"_genkey_0": "X-C", "_genkey_1": "a,b"}},
+                   {"name": "SetRequestHeader", "args": {"name": "X-D", "value": "a, name: b"}},
+                   "AddRequestHeader=X-E,***",
+                   "PreserveHostHeader"]}
+                """;
+        client("Bearer " + token).put("/gateway/routes/commas", CliJson.parse(route));
+        Map<String, Object> before = fields("route show commas", "predicates", "filterClauses");
+
+        run("route update commas --order 3");
+
+        assertThat(fields("route show commas", "predicates", "filterClauses")).isEqualTo(before);
+        assertThat(run("route show commas -o json")).contains("\"_genkey_1\":\"a,b\"");
+    }
+
+    @Test
+    void redactedFilterIsNeverWrittenBack() {
+        AdminClient root = client("Bearer " + token);
+        run("route create keyed lb://shop --when Path=/k --do AddRequestHeader=X-Key,s3cr3t");
+        root.put("/users/reader", Map.of("role", "VIEWER"));
+        String viewer =
+                String.valueOf(CliJson.member(root.put("/users/reader/tokens/t", null), "token"));
+
+        String shown = runAs(viewer, ExitCode.OK, "route show keyed -o json");
+        assertThat(shown).contains("\"_genkey_1\":\"***\"").doesNotContain("s3cr3t");
+        assertThat(runAs(viewer, ExitCode.AUTH, "route update keyed --order 1"))
+                .contains("AddRequestHeader");
+
+        List<?> filters = CliJson.list(CliJson.parse(shown), "filterClauses");
+        Map<String, Object> copy =
+                Map.of("uri", "lb://shop", "predicates", List.of("Path=/k"), "filters", filters);
+        assertThatThrownBy(() -> root.put("/gateway/routes/keyed", copy))
+                .hasMessageContaining("redacted");
+        assertThat(run("route show keyed")).contains("s3cr3t");
+    }
+
+    @Test
     void policyUpdateMergesSettingsAndLeavesTheOperatorPolicy() {
         run("policy create caps ^o --operator --definition max-length=9");
         run(ExitCode.NOT_FOUND, "policy update caps --priority 1");
@@ -217,14 +266,38 @@ class CreateAndUpdateCommandsTest {
         };
         Map<String, Object> before = fields("registry show B b", kept);
 
-        run("registry update B b --host new --metadata b=2 --yes");
+        run("registry update B b --host new --metadata b=2");
 
         assertThat(fields("registry show B b", kept)).isEqualTo(before);
         assertThat(fields("registry show B b", "host", "ip", "metadata").values())
                 .containsExactly("new", "new", Map.of("a", "1", "b", "2"));
-        run("registry update B b --ip 10.0.0.1 --yes");
-        run("registry update B b --host newer --yes");
+        run("registry update B b --ip 10.0.0.1");
+        run("registry update B b --host newer");
         assertThat(fields("registry show B b", "ip")).containsValue("10.0.0.1");
+    }
+
+    @Test
+    void instanceUpdateKeepsVirtualAddressesLabelsAndAttributes() {
+        Map<String, Object> kept =
+                Map.of(
+                        "vip",
+                        "billing,legacy",
+                        "secureVip",
+                        "",
+                        "labels",
+                        Map.of("tier", "gold"),
+                        "attributes",
+                        Map.of("eureka.homePageUrl", "/home"));
+        Map<String, Object> registration = new LinkedHashMap<>(kept);
+        registration.putAll(Map.of("host", "h", "port", 80));
+        client("Bearer " + token).put("/registry/instances/D/d", registration);
+        run("registry weight D d 50");
+
+        run("registry update D d --port 81");
+
+        assertThat(fields("registry show D d", "vip", "secureVip", "labels", "attributes", "port"))
+                .containsAllEntriesOf(kept)
+                .containsEntry("port", 81);
     }
 
     @Test
@@ -233,17 +306,17 @@ class CreateAndUpdateCommandsTest {
                 .put(
                         "/registry/instances/C/c",
                         Map.of("host", "h", "port", 80, "leaseIntervalMs", 30_000));
-        run(ExitCode.CONFLICT, "registry update C c --port 81 --yes");
+        run(ExitCode.CONFLICT, "registry update C c --port 81");
         assertThat(fields("registry show C c", "port")).containsValue(80);
     }
 
     @Test
-    void cacheUpdateKeepsTheValueAndRequiresATtl() {
+    void cacheUpdateRequiresTheValueAndATtl() {
         run(ExitCode.NOT_FOUND, "cache update pages home first --seconds 600");
         run("cache create pages home first");
 
         run(ExitCode.USAGE, "cache update pages home second");
-        run("cache update pages home --seconds 900");
+        run(ExitCode.USAGE, "cache update pages home --seconds 900");
         assertThat(run("cache show pages home").strip()).isEqualTo("first");
         run("cache update pages home second --seconds 900");
         assertThat(run("cache show pages home").strip()).isEqualTo("second");

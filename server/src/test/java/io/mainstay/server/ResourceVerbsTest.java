@@ -1,6 +1,7 @@
 package io.mainstay.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.mainstay.cli.AdminCliMain;
 import io.mainstay.cli.AdminClient;
@@ -8,6 +9,10 @@ import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.server.node.ServerNode;
 
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -22,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 
 /// Runs the standard verbs against a node.
@@ -60,6 +66,44 @@ class ResourceVerbsTest {
 
     private static String run(String line) {
         return run(ExitCode.OK, line);
+    }
+
+    @Test
+    void groupIsDeletedOnlyWithoutMembers() {
+        run(ExitCode.NOT_FOUND, "group delete billing --yes");
+        run("topic create invoices");
+        Map<String, Object> settings =
+                Map.of(
+                        "bootstrap.servers",
+                        node.addresses().getOrDefault("kafka", ""),
+                        "group.id",
+                        "billing",
+                        "enable.auto.commit",
+                        false);
+        try (var consumer =
+                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            consumer.subscribe(List.of("invoices"));
+            await().atMost(Duration.ofMinutes(1))
+                    .pollInSameThread()
+                    .until(
+                            () ->
+                                    consumer.poll(Duration.ofMillis(100)).isEmpty()
+                                            && !consumer.assignment().isEmpty());
+            consumer.commitSync(
+                    Map.of(new TopicPartition("invoices", 0), new OffsetAndMetadata(0)));
+
+            assertThat(run(ExitCode.CONFLICT, "group delete billing --yes")).contains("members");
+        }
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(
+                        () ->
+                                assertThat(run("group show billing -o json"))
+                                        .contains("\"members\":[]", "invoices"));
+
+        run("group delete billing --yes");
+
+        run(ExitCode.NOT_FOUND, "group show billing");
+        run(ExitCode.NOT_FOUND, "group delete billing --yes");
     }
 
     @Test

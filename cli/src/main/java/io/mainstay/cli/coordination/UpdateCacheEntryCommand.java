@@ -3,9 +3,6 @@ package io.mainstay.cli.coordination;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.UpdateSupport;
-
-import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -15,12 +12,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "update",
         description =
-                "Sets a new TTL for a cached key, and optionally a new value. The TTL is required because the node does not report the remaining one. Exit code 5 on a cache miss.",
+                "Replaces the value and the TTL of a cached key. Both are required. Exit code 5 on a cache miss.",
         footerHeading = "%nExamples:%n",
-        footer = {
-            "  mainstay cache update products 4711 --seconds 3600",
-            "  mainstay cache update products 4711 lamp --seconds 600"
-        })
+        footer = {"  mainstay cache update products 4711 lamp --seconds 600"})
 final class UpdateCacheEntryCommand extends AdminCommand {
 
     @Parameters(index = "0", paramLabel = "CACHE", description = "Name of the cache.")
@@ -29,12 +23,8 @@ final class UpdateCacheEntryCommand extends AdminCommand {
     @Parameters(index = "1", paramLabel = "KEY", description = "Key of the entry.")
     private String key = "";
 
-    @Parameters(
-            index = "2",
-            arity = "0..1",
-            paramLabel = "TEXT",
-            description = "The new value (default: the cached one).")
-    private @Nullable String text;
+    @Parameters(index = "2", paramLabel = "TEXT", description = "The new value.")
+    private String text = "";
 
     @Option(
             names = "--seconds",
@@ -46,8 +36,10 @@ final class UpdateCacheEntryCommand extends AdminCommand {
     @Override
     protected int run(AdminClient client) {
         String path = GetCacheEntryCommand.path(cache, key);
-        Object value = UpdateSupport.givenOrCurrent(text, client.get(path), "value");
-        printResult(SetCacheEntryCommand.store(client, path, value, seconds), key + " updated");
+        // Fails on a cache miss. The value that was read is never written back, because it may be
+        // invalidated in between.
+        client.get(path);
+        printResult(SetCacheEntryCommand.store(client, path, text, seconds), key + " updated");
         return ExitCode.OK;
     }
 }

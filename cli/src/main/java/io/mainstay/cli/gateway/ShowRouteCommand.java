@@ -5,8 +5,13 @@ import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.TextTable;
 
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /// `mainstay route show`
 @Command(
@@ -23,7 +28,18 @@ final class ShowRouteCommand extends AdminCommand {
     @Override
     protected int run(AdminClient client) {
         Object response = client.get("/gateway/routes/" + AdminClient.encodeSegment(route));
-        show(response, () -> new TextTable("field", "value").addFlattened("", response));
+        show(response, () -> table(response));
         return ExitCode.OK;
+    }
+
+    /// Omits the structured clauses, which repeat `predicates` and `filters`.
+    private static TextTable table(@Nullable Object response) {
+        Map<Object, Object> fields = new LinkedHashMap<>();
+        if (response instanceof Map<?, ?> all) {
+            fields.putAll(all);
+        }
+        fields.remove(RouteClauses.PREDICATES);
+        fields.remove(RouteClauses.FILTERS);
+        return new TextTable("field", "value").addFlattened("", fields);
     }
 }

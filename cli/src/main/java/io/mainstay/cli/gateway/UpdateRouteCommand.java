@@ -3,7 +3,6 @@ package io.mainstay.cli.gateway;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
-import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.UpdateSupport;
 
@@ -90,19 +89,17 @@ final class UpdateRouteCommand extends AdminCommand {
         body.put("order", UpdateSupport.givenOrCurrent(order, current, "order"));
         body.put(
                 "predicates",
-                predicates.isEmpty() ? keep(current, "predicates", "--when") : predicates);
+                predicates.isEmpty()
+                        ? RouteClauses.copy(current, RouteClauses.PREDICATES)
+                        : predicates);
         body.put(
                 "filters",
-                filters.isEmpty() && !noFilters ? keep(current, "filters", "--do") : filters);
+                filters.isEmpty() && !noFilters
+                        ? RouteClauses.copy(current, RouteClauses.FILTERS)
+                        : filters);
         body.put("metadata", UpdateSupport.mergeEntries(current, "metadata", metadata, unset));
         Object response = client.put(path, body);
         printResult(response, RouteChangeSummary.format(response));
         return ExitCode.OK;
-    }
-
-    private static List<Object> keep(@Nullable Object current, String field, String option) {
-        return CliJson.list(current, field).stream()
-                .map(clause -> RouteClauseParser.parse(String.valueOf(clause), option))
-                .toList();
     }
 }

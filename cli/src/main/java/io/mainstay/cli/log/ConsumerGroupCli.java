@@ -18,6 +18,7 @@ import picocli.CommandLine.Option;
 @Subcommands({
     ListConsumerGroupsCommand.class,
     ShowConsumerGroupCommand.class,
+    DeleteConsumerGroupCommand.class,
     ResetGroupOffsetsCommand.class
 })
 public final class ConsumerGroupCli {

@@ -22,7 +22,7 @@ import java.util.Objects;
 @Command(
         name = "update",
         description =
-                "Changes an instance that 'create' or 'register' added, and restarts its lease. Omitted options and overrides are kept; labels, attributes and virtual addresses are reset. Exit code 5 if it does not exist, 6 if it registers itself.",
+                "Changes an instance that 'create' or 'register' added, and restarts its lease. Omitted options and overrides are kept. Exit code 5 if it does not exist, 6 if it registers itself.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay registry update BILLING old-mainframe --port 8443 --metadata version=8"
@@ -81,9 +81,6 @@ final class UpdateInstanceCommand extends RegistryAdminCommand {
     @Option(names = "--lease", paramLabel = "SECONDS", description = "Lease duration, 1 to 86400.")
     private @Nullable Integer leaseSeconds;
 
-    @Option(names = "--yes", description = "Skips the confirmation prompt.")
-    private boolean yes;
-
     @Override
     protected String service() {
         return service;
@@ -110,11 +107,8 @@ final class UpdateInstanceCommand extends RegistryAdminCommand {
                     "instance %s of %s registers itself: change its own configuration, or override it with 'mainstay registry status' or 'mainstay registry weight'"
                             .formatted(id, service));
         }
-        Map<String, @Nullable Object> body = merge(current);
-        warnOrConfirm(
-                yes,
-                "This resets any labels, attributes and virtual addresses that were set through the admin API, which does not return them.");
-        printResult(client.put(path, body), "instance " + id + " of " + service + " updated");
+        printResult(
+                client.put(path, merge(current)), "instance " + id + " of " + service + " updated");
         return ExitCode.OK;
     }
 
@@ -150,6 +144,9 @@ final class UpdateInstanceCommand extends RegistryAdminCommand {
         body.put(
                 "leaseDurationMs",
                 UpdateSupport.givenOrCurrent(leaseMs, current, "leaseDurationMs"));
+        for (String field : List.of("vip", "secureVip", "labels", "attributes")) {
+            body.put(field, UpdateSupport.requireCurrent(current, field));
+        }
         return body;
     }
 }

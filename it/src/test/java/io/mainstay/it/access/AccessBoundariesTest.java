@@ -377,6 +377,7 @@ class AccessBoundariesTest {
 
         api("of-team-a", "DELETE /messaging/topics/kept", "", 403);
         api("of-team-a", "PUT /messaging/groups/g/topics/kept", "{'to':'latest'}", 403);
+        api("of-team-a", "DELETE /messaging/groups/g", "", 403);
         api("of-team-a", "POST /transactions/running/stop", "{'reason':'test'}", 403);
 
         api("of-default", "DELETE /messaging/topics/kept", "", 200);
@@ -403,6 +404,9 @@ class AccessBoundariesTest {
                 "{'settings':{'retention.ms':'1000'}}",
                 403);
         api("of-default", "DELETE /messaging/topics/payroll", "", 403);
+
+        allowRead("of-default", ResourceType.GROUP, "payroll-readers");
+        api("of-default", "DELETE /messaging/groups/payroll-readers", "", 403);
     }
 
     @Test

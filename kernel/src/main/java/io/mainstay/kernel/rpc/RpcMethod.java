@@ -56,6 +56,7 @@ public record RpcMethod<Q, A>(
         public static final int LOG_GROUP = 61;
         public static final int LOG_RESET = 62;
         public static final int LOG_END = 63;
+        public static final int LOG_DELETE_GROUP = 68;
         public static final int LOG_REPLICAS = 69;
 
         public static final int SERVICE_LOCATE = 70;

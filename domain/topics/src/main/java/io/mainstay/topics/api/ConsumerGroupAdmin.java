@@ -3,8 +3,8 @@ package io.mainstay.topics.api;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Lists and describes consumer groups and resets their offsets, for the admin API. Thread-safe;
-/// nothing blocks.
+/// Lists, describes and deletes consumer groups and resets their offsets, for the admin API.
+/// Thread-safe; nothing blocks.
 public interface ConsumerGroupAdmin {
 
     /// The error message to report when a result completes exceptionally.
@@ -23,6 +23,22 @@ public interface ConsumerGroupAdmin {
     /// @param dryRun computes the new offsets without committing them
     CompletableFuture<ResetOutcome> resetOffsets(
             String name, TopicView topic, ResetTarget to, boolean dryRun);
+
+    /// Deletes a group and its committed offsets. The group must have no active consumers.
+    CompletableFuture<DeleteOutcome> delete(String name);
+
+    /// The outcome of deleting a group.
+    sealed interface DeleteOutcome {
+        record Deleted() implements DeleteOutcome {}
+
+        record NotFound() implements DeleteOutcome {}
+
+        /// @param message a human-readable reason
+        record HasMembers(String message) implements DeleteOutcome {}
+
+        /// The coordinator failed or did not respond. The group may have been deleted.
+        record Unknown(String message) implements DeleteOutcome {}
+    }
 
     /// The target of an offset reset. An out-of-range offset is clamped to the partition's range.
     sealed interface ResetTarget {

@@ -50,6 +50,9 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
         rpc.serve(
                 ConsumerGroupRpcs.RESET,
                 (node, resetRequest, done) -> resetOffsets(resetRequest).thenAccept(done));
+        rpc.serve(
+                ConsumerGroupRpcs.DELETE,
+                (node, name, done) -> local.delete(name).thenAccept(done));
     }
 
     private static ResetOutcome rejectUnavailable() {
@@ -134,5 +137,18 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
                         ConsumerGroupRpcs.RESET,
                         new ResetRequest(name, topic.name(), to, dryRun),
                         rejectUnavailable());
+    }
+
+    @Override
+    public CompletableFuture<DeleteOutcome> delete(String name) {
+        int node = coordinator.applyAsInt(name);
+        return isLocal(node)
+                ? local.delete(name)
+                : call(
+                        node,
+                        ConsumerGroupRpcs.DELETE,
+                        name,
+                        new DeleteOutcome.Unknown(
+                                "The group coordinator did not respond, or runs a release before 0.3.0; the group may still exist"));
     }
 }

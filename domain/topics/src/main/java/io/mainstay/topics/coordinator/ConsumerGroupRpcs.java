@@ -3,6 +3,7 @@ package io.mainstay.topics.coordinator;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.kernel.rpc.RpcMethod;
+import io.mainstay.topics.api.ConsumerGroupAdmin.DeleteOutcome;
 import io.mainstay.topics.api.ConsumerGroupAdmin.Details;
 import io.mainstay.topics.api.ConsumerGroupAdmin.Group;
 import io.mainstay.topics.api.ConsumerGroupAdmin.GroupOffset;
@@ -60,6 +61,13 @@ final class ConsumerGroupRpcs {
                     RpcMethod.DEFAULT_TIMEOUT_MS,
                     codec(ConsumerGroupRpcs::write, ConsumerGroupRpcs::readResetRequest),
                     codec(ConsumerGroupRpcs::write, ConsumerGroupRpcs::readResetOutcome));
+
+    static final RpcMethod<String, DeleteOutcome> DELETE =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.LOG_DELETE_GROUP,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    codec(FieldWriter::text, FieldReader::text),
+                    codec(ConsumerGroupRpcs::write, ConsumerGroupRpcs::readDeleteOutcome));
 
     /// The response is sent once the marker is durable or has failed.
     static final RpcMethod<EndTransactionRequest, Boolean> END_TRANSACTION =
@@ -176,5 +184,25 @@ final class ConsumerGroupRpcs {
                                         new OffsetChange(
                                                 (int) in.number(), in.number(), in.number())))
                 : new ResetOutcome.Rejected(in.text());
+    }
+
+    private static void write(FieldWriter out, DeleteOutcome outcome) {
+        switch (outcome) {
+            case DeleteOutcome.Deleted() -> out.number(0);
+            case DeleteOutcome.NotFound() -> out.number(1);
+            case DeleteOutcome.HasMembers(String message) -> out.number(2).text(message);
+            case DeleteOutcome.Unknown(String message) -> out.number(3).text(message);
+        }
+    }
+
+    private static DeleteOutcome readDeleteOutcome(FieldReader in) {
+        int kind = (int) in.number();
+        return switch (kind) {
+            case 0 -> new DeleteOutcome.Deleted();
+            case 1 -> new DeleteOutcome.NotFound();
+            case 2 -> new DeleteOutcome.HasMembers(in.text());
+            case 3 -> new DeleteOutcome.Unknown(in.text());
+            default -> throw new IllegalArgumentException("Unknown group deletion outcome " + kind);
+        };
     }
 }

@@ -19,6 +19,7 @@ import org.apache.kafka.common.requests.RequestContext;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.coordinator.group.GroupCoordinatorService;
 
 import java.net.InetAddress;
@@ -171,6 +172,31 @@ record LocalConsumerGroupAdmin(
                         })
                 .exceptionally(
                         failure -> new ResetOutcome.Rejected(ConsumerGroupAdmin.UNAVAILABLE));
+    }
+
+    @Override
+    public CompletableFuture<DeleteOutcome> delete(String name) {
+        if (topicStore.topics().topic(ConsumerGroupCoordinator.TOPIC) == null) {
+            return CompletableFuture.completedFuture(new DeleteOutcome.NotFound());
+        }
+        return service.deleteGroups(
+                        internalContext(ApiKeys.DELETE_GROUPS),
+                        List.of(name),
+                        BufferSupplier.NO_CACHING)
+                .thenApply(results -> deleteOutcome(name, results.iterator().next().errorCode()))
+                .exceptionally(failure -> new DeleteOutcome.Unknown(UNAVAILABLE));
+    }
+
+    private static DeleteOutcome deleteOutcome(String name, short errorCode) {
+        Errors error = Errors.forCode(errorCode);
+        return switch (error) {
+            case NONE -> new DeleteOutcome.Deleted();
+            case GROUP_ID_NOT_FOUND -> new DeleteOutcome.NotFound();
+            case NON_EMPTY_GROUP -> new DeleteOutcome.HasMembers(activeGroupMessage(name));
+            case NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE, COORDINATOR_LOAD_IN_PROGRESS ->
+                    new DeleteOutcome.Unknown(UNAVAILABLE);
+            default -> new DeleteOutcome.Unknown(error.message());
+        };
     }
 
     private CompletableFuture<List<GroupOffset>> groupOffsets(String name) {

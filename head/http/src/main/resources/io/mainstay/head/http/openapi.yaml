@@ -823,7 +823,7 @@ paths:
       responses:
         "200":
           description: The instance.
-          content: { application/json: { schema: { $ref: "#/components/schemas/Instance" } } }
+          content: { application/json: { schema: { $ref: "#/components/schemas/InstanceDetails" } } }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
@@ -1362,6 +1362,20 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+    delete:
+      tags: [messaging]
+      operationId: deleteGroup
+      summary: Deletes a consumer group and its committed offsets. The group must have no active consumers. Requires the OPERATOR role.
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Named" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "409": { description: The group has active consumers. }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/messaging/groups/{group}/topics/{topic}:
     parameters:
@@ -3651,6 +3665,17 @@ components:
         leaseLeftMs: { type: integer }
         held: { type: string, description: Why the instance's eviction is suspended; empty if it is not. }
         beats: { type: integer }
+    InstanceDetails:
+      description: "An instance, with the fields of its registration that lists and events omit."
+      allOf:
+        - { $ref: "#/components/schemas/Instance" }
+        - type: object
+          required: [vip, secureVip, labels, attributes]
+          properties:
+            vip: { type: string, description: Comma-separated virtual addresses; empty if there are none. }
+            secureVip: { type: string }
+            labels: { $ref: "#/components/schemas/Texts" }
+            attributes: { $ref: "#/components/schemas/Texts" }
     RegistryChange:
       description: The data of a `change` event.
       type: object
@@ -4231,13 +4256,23 @@ components:
       allOf:
         - { $ref: "#/components/schemas/RouteSummary" }
         - type: object
-          required: [metadata, connectTimeoutMs, responseTimeoutMs, longestMs, longest]
+          required: [predicateClauses, filterClauses, metadata, connectTimeoutMs, responseTimeoutMs, longestMs, longest]
           properties:
+            predicateClauses: { type: array, items: { $ref: "#/components/schemas/RouteClause" }, description: "The `predicates` in structured form, which is unambiguous." }
+            filterClauses: { type: array, items: { $ref: "#/components/schemas/RouteClause" }, description: The `filters` in structured form. }
             metadata: { type: object, additionalProperties: { type: string } }
             connectTimeoutMs: { type: integer }
             responseTimeoutMs: { type: integer }
             longestMs: { type: integer, description: The worst-case duration of a request. }
             longest: { type: array, items: { type: string }, description: The components of `longestMs`. }
+    RouteClause:
+      description: "A predicate or filter, in the form that a request accepts."
+      type: object
+      required: [name, args]
+      properties:
+        name: { type: string }
+        args: { type: object, additionalProperties: { type: string }, description: "The arguments in order. Positional ones are named `_genkey_0`, `_genkey_1` and so on." }
+        redacted: { type: boolean, description: "Present if values are replaced with `***`, for a user who may not change routes. A request with this field is rejected." }
     RouteVersion:
       description: A version of the gateway routes.
       type: object

@@ -13,6 +13,8 @@ import java.util.Map;
 /// @param longest the components of `longestMs`
 record RouteDetailsJson(
         @JsonUnwrapped RouteSummaryJson summary,
+        List<RouteClauseJson> predicateClauses,
+        List<RouteClauseJson> filterClauses,
         Map<String, String> metadata,
         long connectTimeoutMs,
         long responseTimeoutMs,
@@ -23,6 +25,10 @@ record RouteDetailsJson(
 
         return new RouteDetailsJson(
                 RouteSummaryJson.of(route, redactor),
+                route.definition().predicates().stream().map(RouteClauseJson::ofPredicate).toList(),
+                route.definition().filters().stream()
+                        .map(filter -> RouteClauseJson.ofFilter(filter, redactor))
+                        .toList(),
                 route.definition().metadata(),
                 route.connectTimeoutMs(),
                 route.responseTimeoutMs(),

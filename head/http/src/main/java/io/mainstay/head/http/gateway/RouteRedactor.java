@@ -42,8 +42,17 @@ enum RouteRedactor {
 
     /// Formats a filter, with sensitive values redacted.
     String redactFilter(Clause filter) {
-        if (this == NONE || !SENSITIVE_FILTERS.contains(filter.name())) {
-            return filter.text();
+        return redactArguments(filter).text();
+    }
+
+    boolean redacts(Clause filter) {
+        return this != NONE && SENSITIVE_FILTERS.contains(filter.name());
+    }
+
+    /// Returns a filter with sensitive values redacted.
+    Clause redactArguments(Clause filter) {
+        if (!redacts(filter)) {
+            return filter;
         }
         LinkedHashMap<String, String> args = new LinkedHashMap<>();
         filter.args()
@@ -55,7 +64,7 @@ enum RouteRedactor {
                                             : key.equalsIgnoreCase("name");
                             args.put(key, isName ? value : MASK);
                         });
-        return new Clause(filter.name(), args).text();
+        return new Clause(filter.name(), args);
     }
 
     /// Redacts a filter that is already formatted.

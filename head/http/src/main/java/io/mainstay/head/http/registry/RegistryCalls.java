@@ -88,7 +88,7 @@ final class RegistryCalls {
                         HttpMethod.GET,
                         INSTANCE,
                         AdminPermission.inRequestedNamespace(Action.MONITOR, ResourceType.SERVICE),
-                        ResponseType.of(InstanceJson.class),
+                        ResponseType.of(InstanceDetailsJson.class),
                         this::show),
                 new AdminRoute(
                         HttpMethod.PUT,
@@ -205,7 +205,7 @@ final class RegistryCalls {
                             leases ->
                                     request.respond(
                                             200,
-                                            InstanceJson.of(
+                                            InstanceDetailsJson.of(
                                                     instance.get(),
                                                     leases.get(key.instanceId())))));
         } else {

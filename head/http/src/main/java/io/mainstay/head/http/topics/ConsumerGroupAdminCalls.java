@@ -8,8 +8,10 @@ import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.ListPager;
+import io.mainstay.head.http.router.NamedJson;
 import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
+import io.mainstay.topics.api.ConsumerGroupAdmin.DeleteOutcome;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 import io.vertx.core.http.HttpMethod;
@@ -22,7 +24,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// Lists and describes consumer groups, and resets their offsets, under `/api/v1/messaging/groups`.
+/// Lists, describes and deletes consumer groups, and resets their offsets, under
+/// `/api/v1/messaging/groups`.
 ///
 /// @param logs `null` if this node serves no topics, as is `groups`
 record ConsumerGroupAdminCalls(
@@ -54,7 +57,14 @@ record ConsumerGroupAdminCalls(
                         AdminPermission.inDefault(Action.OPERATE, ResourceType.CONSUMER_GROUP),
                         ResponseType.of(OffsetResetJson.class),
                         groups,
-                        this::resetOffsets));
+                        this::resetOffsets),
+                TopicRouteFactory.route(
+                        HttpMethod.DELETE,
+                        GROUP,
+                        AdminPermission.inDefault(Action.OPERATE, ResourceType.CONSUMER_GROUP),
+                        ResponseType.of(NamedJson.class),
+                        groups,
+                        this::deleteGroup));
     }
 
     private static void groups(AdminRequest request, ConsumerGroupAdmin groups) {
@@ -171,6 +181,38 @@ record ConsumerGroupAdminCalls(
                             200,
                             new OffsetResetJson(
                                     dryRun, moves.stream().map(OffsetChangeJson::of).toList()));
+        }
+    }
+
+    private void deleteGroup(AdminRequest request, ConsumerGroupAdmin service) {
+        String name = request.pathParam(0);
+        if (!acls.authorizeGroupDeletion(request, name)) {
+            return;
+        }
+        Consumer<DeleteOutcome> response =
+                request.onLoop(outcome -> onGroupDeleted(request, name, outcome));
+        respond(
+                request,
+                service.delete(name),
+                outcome -> {
+                    AdminAuditLog.log(
+                            request.principal(),
+                            "deletion of group " + name,
+                            outcome instanceof DeleteOutcome.Deleted ? "done" : outcome);
+                    response.accept(outcome);
+                });
+    }
+
+    private static void onGroupDeleted(AdminRequest request, String name, DeleteOutcome outcome) {
+        switch (outcome) {
+            case DeleteOutcome.Deleted() -> request.respond(200, new NamedJson(name));
+            case DeleteOutcome.NotFound() ->
+                    request.respondError(
+                            404, "no-group", "consumer group not found: '" + name + "'", "");
+            case DeleteOutcome.HasMembers(String message) ->
+                    request.respondError(409, "group-not-empty", message, "");
+            case DeleteOutcome.Unknown(String message) ->
+                    request.respondError(503, "UNKNOWN", message, "a retry of the same request");
         }
     }
 }

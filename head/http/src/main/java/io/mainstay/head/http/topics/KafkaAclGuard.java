@@ -27,6 +27,10 @@ record KafkaAclGuard(@Nullable AclStore store) {
                 && authorizeTopic(request, KafkaAcl.READ, "read", topic);
     }
 
+    boolean authorizeGroupDeletion(AdminRequest request, String group) {
+        return authorize(request, KafkaAcl.DELETE, KafkaAcl.GROUP, group, "delete consumer group");
+    }
+
     private boolean authorize(
             AdminRequest request, byte operation, byte type, String name, String description) {
         String user = "User:" + request.principal().name();

@@ -1,0 +1,26 @@
+package io.mainstay.head.http.gateway;
+
+import io.mainstay.gateway.plan.Clause;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Map;
+
+/// A predicate or filter, in the form that a request accepts.
+///
+/// @param args the arguments in order
+/// @param redacted `true` if values are masked, otherwise absent. A request with this field is
+///     rejected, so that a client cannot write the masks back by accident
+record RouteClauseJson(String name, Map<String, String> args, @Nullable Boolean redacted) {
+
+    static RouteClauseJson ofPredicate(Clause predicate) {
+        return new RouteClauseJson(predicate.name(), predicate.args(), null);
+    }
+
+    static RouteClauseJson ofFilter(Clause filter, RouteRedactor redactor) {
+        return new RouteClauseJson(
+                filter.name(),
+                redactor.redactArguments(filter).args(),
+                redactor.redacts(filter) ? Boolean.TRUE : null);
+    }
+}
