@@ -30,7 +30,7 @@ final class RecordBatchCodec {
     /// The limit for the heap of one record, because a small batch can expand to any size. A
     /// delivery copies the record twice more.
     private static final long MAX_RECORD_BYTES =
-            Math.max(BatchRules.MAX_BATCH_BYTES, Runtime.getRuntime().maxMemory() / 8);
+            Math.max(BatchRules.MAX_BATCH_BYTES + 1024L, Runtime.getRuntime().maxMemory() / 8);
 
     /// A read stops after this many bytes of records, because compressed batches may hold far more.
     private static final int MAX_READ_BYTES = 8 << 20;

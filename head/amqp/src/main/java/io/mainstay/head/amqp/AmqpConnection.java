@@ -99,6 +99,11 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     }
 
     @Override
+    public long flowControlledBytes() {
+        return running == null ? 0 : running.window().usedBytes();
+    }
+
+    @Override
     public void onShutdown() {
         close(
                 ReplyCode.CONNECTION_FORCED,

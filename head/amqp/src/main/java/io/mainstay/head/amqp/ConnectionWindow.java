@@ -23,6 +23,11 @@ final class ConnectionWindow implements DeliveryWindow {
         return (long) bodyBytes + AmqpLimits.DELIVERY_OVERHEAD_BYTES;
     }
 
+    /// Returns the [#cost] of the deliveries that are not written yet.
+    long usedBytes() {
+        return used.get();
+    }
+
     @Override
     public boolean tryAcquire(int bytes) {
         if (acquire(bytes)) {

@@ -115,7 +115,7 @@ class ServiceFaultsTest {
                 .contains("\"code\":\"no-instance\"");
         assertThat(gateway.sendAndRead(GET.replace("/x", "/own"), 1))
                 .startsWith("HTTP/1.1 502 ")
-                .contains("one of this node's own");
+                .contains("is a port of this node");
         assertThat(gateway.sendAndRead(GET.replace("/x", "/loop"), 1)).startsWith("HTTP/1.1 508 ");
         assertThat(gateway.sendAndRead(GET.replace("/x", "/other"), 1))
                 .startsWith("HTTP/1.1 404 ")

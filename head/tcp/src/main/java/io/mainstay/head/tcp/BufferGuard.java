@@ -62,7 +62,7 @@ final class BufferGuard extends ReadGate {
         if (!channel.isActive()) {
             return 0;
         }
-        long unread = channel.bytesBeforeWritable();
+        long unread = Math.max(0, channel.bytesBeforeWritable() - connection.flowControlledBytes());
         setPaused(context, unread > maxUnreadBytes);
         long bytes = unread + connection.incompleteInputBytes();
         if (bytes <= ALLOWANCE_BYTES || Math.abs(bytes - bytesAtLastProgress) >= ALLOWANCE_BYTES) {

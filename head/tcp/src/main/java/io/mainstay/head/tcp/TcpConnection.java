@@ -27,6 +27,12 @@ public interface TcpConnection {
         return 0;
     }
 
+    /// Returns the output that the protocol limits with its own flow control, such as deliveries to
+    /// a consumer. It does not count as unread, so a slow consumer is neither throttled nor closed.
+    default long flowControlledBytes() {
+        return 0;
+    }
+
     /// Returns the unread output above which the client's input is not read. The server's own limit
     /// applies if it is lower. It is high, because some clients do not read while they write.
     default long maxUnreadBytes() {

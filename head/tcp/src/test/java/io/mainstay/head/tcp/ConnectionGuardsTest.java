@@ -24,6 +24,7 @@ class ConnectionGuardsTest {
         final EmbeddedChannel channel = new EmbeddedChannel();
         boolean authenticated;
         long incomplete;
+        long flowControlled;
 
         Client(boolean authenticated) {
             this.authenticated = authenticated;
@@ -52,6 +53,11 @@ class ConnectionGuardsTest {
         @Override
         public long incompleteInputBytes() {
             return incomplete;
+        }
+
+        @Override
+        public long flowControlledBytes() {
+            return flowControlled;
         }
 
         @Override
@@ -122,6 +128,19 @@ class ConnectionGuardsTest {
 
         client.channel.flush();
         assertThat(client.isRead()).isTrue();
+    }
+
+    /// Closing it would lose the messages that it has acked automatically.
+    @Test
+    void aSlowConsumerWithinItsFlowControlIsNeitherThrottledNorClosed() {
+        Client consumer = new Client(true);
+        consumer.flowControlled = 30 * MIB;
+        consumer.channel.write(Unpooled.wrappedBuffer(new byte[30 * MIB]));
+
+        pass(2 * BufferGuard.STALL_SECONDS, consumer.send(1));
+
+        assertThat(consumer.isRead()).isTrue();
+        assertThat(consumer.channel.isOpen()).isTrue();
     }
 
     @Test
