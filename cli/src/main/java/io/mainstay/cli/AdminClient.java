@@ -39,6 +39,8 @@ public final class AdminClient {
     /// The connection of the last request, if it can be reused.
     private final AtomicReference<@Nullable IdleConnection> idle = new AtomicReference<>();
 
+    private volatile @Nullable String namespace;
+
     private record IdleConnection(AdminHttpConnection connection, long sinceNanos) {}
 
     /// @param authorization the `Authorization` header value, or null for none
@@ -64,6 +66,13 @@ public final class AdminClient {
     /// URL-encodes a name as one path segment.
     public static String encodeSegment(String name) {
         return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    /// Adds the query parameter `namespace` to all later requests.
+    ///
+    /// @param selected null for the user's home
+    void selectNamespace(@Nullable String selected) {
+        namespace = selected;
     }
 
     public @Nullable Object get(String path) {
@@ -254,6 +263,13 @@ public final class AdminClient {
     private String requestHead(String method, String path, List<String> headers, int length) {
         URI address = URI.create(URI.create(server + "/api/v1" + path).toASCIIString());
         String query = address.getRawQuery();
+        String selected = namespace;
+        if (selected != null) {
+            query =
+                    (query == null || query.isEmpty() ? "" : query + "&")
+                            + "namespace="
+                            + encodeSegment(selected);
+        }
         StringBuilder head = new StringBuilder(method).append(' ').append(address.getRawPath());
         head.append(query == null ? "" : "?" + query).append(" HTTP/1.1\r\n");
         int port = address.getPort();

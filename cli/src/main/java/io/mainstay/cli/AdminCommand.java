@@ -57,7 +57,7 @@ public abstract class AdminCommand implements Callable<Integer>, CompletionSourc
             listing.validate();
         }
         prepare();
-        AdminClient client = server.client();
+        AdminClient client = client();
         try {
             return listing != null && listing.isWatching()
                     ? listing.watch(this, client)
@@ -65,6 +65,16 @@ public abstract class AdminCommand implements Callable<Integer>, CompletionSourc
         } catch (CliException failure) {
             throw server.withUnsavedNameHint(failure);
         }
+    }
+
+    private AdminClient client() {
+        AdminClient client = server.client();
+        for (CommandSpec mixin : spec == null ? List.<CommandSpec>of() : spec.mixins().values()) {
+            if (mixin.userObject() instanceof NamespaceOption option) {
+                client.selectNamespace(option.selected());
+            }
+        }
+        return client;
     }
 
     private @Nullable ListOptions listOptions() {
@@ -85,7 +95,7 @@ public abstract class AdminCommand implements Callable<Integer>, CompletionSourc
         CompletionEndpoint names = CompletionEndpoint.of(label, this);
         return names == null || server.wouldPromptForPassword()
                 ? List.of()
-                : names.list(server.client(), prefix);
+                : names.list(client(), prefix);
     }
 
     /// Returns the query string that scopes name completion, such as `?vhost=orders`.

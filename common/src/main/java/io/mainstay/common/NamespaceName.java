@@ -6,6 +6,9 @@ package io.mainstay.common;
 /// Only ASCII is allowed, because names appear in addresses, logs and command lines.
 public final class NamespaceName {
 
+    /// The namespace that always exists, and the home of every user that was given no other.
+    public static final String DEFAULT = "default";
+
     /// The max length in characters.
     public static final int MAX_LENGTH = 64;
 

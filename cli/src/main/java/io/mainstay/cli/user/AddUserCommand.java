@@ -26,7 +26,7 @@ import java.util.Map;
         footer = {
             "  mainstay user create root                             the first user",
             "  mainstay user create orders --role service --user root  for an application",
-            "  mainstay user create shop --role service --namespace team-a --user root",
+            "  mainstay user create shop --role service --namespace team-a --home team-a --user root",
             "  MAINSTAY_NEW_PASSWORD=... mainstay user create ann --role viewer --user root",
             "",
             "The password comes from --prompt or MAINSTAY_NEW_PASSWORD. Otherwise a random one is generated and printed once."
@@ -50,6 +50,13 @@ final class AddUserCommand extends UserAdminCommand {
     private List<String> namespaces = List.of();
 
     @Option(
+            names = "--home",
+            paramLabel = "NAMESPACE",
+            description =
+                    "The namespace in which the user's clients work; created if it is missing (default: default).")
+    private @Nullable String home;
+
+    @Option(
             names = "--yes",
             description = "Skips the confirmation prompt about clients that will be rejected.")
     private boolean yes;
@@ -64,6 +71,9 @@ final class AddUserCommand extends UserAdminCommand {
         }
         if (!namespaces.isEmpty()) {
             body.put("namespaces", namespaces);
+        }
+        if (home != null) {
+            body.put("home", home);
         }
         String chosen = password.read(name);
         if (chosen != null) {
@@ -82,6 +92,7 @@ final class AddUserCommand extends UserAdminCommand {
                         + " as "
                         + TextTable.text(CliJson.member(response, "role"))
                         + namespaceSuffix(namespaces)
+                        + (home == null ? "" : ", with home " + home)
                         + secretLine(response, "password", "Password")
                         + authenticationNotice(response));
         return ExitCode.OK;

@@ -18,7 +18,7 @@ import java.util.Map;
 @Command(
         name = "update",
         description =
-                "Changes the role or the namespaces of a user. Everything else stays as it is; 'mainstay user password' changes the password.",
+                "Changes the role, namespaces or home of a user. Everything else stays as it is; 'mainstay user password' changes the password.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay user update ann --role operator --user root",
@@ -42,6 +42,13 @@ final class UpdateUserCommand extends UserAdminCommand {
     @Option(names = "--all-namespaces", description = "Removes the restriction to namespaces.")
     private boolean allNamespaces;
 
+    @Option(
+            names = "--home",
+            paramLabel = "NAMESPACE",
+            description =
+                    "The namespace in which the user's clients work; created if it is missing. No data moves, and the user's connections are closed.")
+    private @Nullable String home;
+
     @Override
     protected int run(AdminClient client) {
         if (allNamespaces && !namespaces.isEmpty()) {
@@ -55,10 +62,13 @@ final class UpdateUserCommand extends UserAdminCommand {
         if (allNamespaces || !namespaces.isEmpty()) {
             body.put("namespaces", namespaces);
         }
+        if (home != null) {
+            body.put("home", home);
+        }
         if (body.isEmpty()) {
             throw new CliException(
                     ExitCode.USAGE,
-                    "nothing to update: specify --role, --namespace or --all-namespaces");
+                    "nothing to update: specify --role, --home, --namespace or --all-namespaces");
         }
         // Check that the user exists: the PUT alone would try to create one.
         client.get(userPath(name));

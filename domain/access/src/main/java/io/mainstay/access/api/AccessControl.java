@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -65,6 +66,40 @@ public interface AccessControl {
             List<String> namespaces,
             String password,
             Consumer<AccessOutcome> done);
+
+    /// Like [#putUser(String, Role, List, String, Consumer)], and sets the home in the same change.
+    /// See [#changeHome].
+    ///
+    /// @param password `null` keeps the password of an existing user
+    void putUser(
+            String name,
+            Role role,
+            List<String> namespaces,
+            String home,
+            @Nullable String password,
+            Consumer<AccessOutcome> done);
+
+    /// Sets the user's [home][Principal#home], and creates that namespace if it is missing. Rejected
+    /// until an upgrade to 0.3.0 is finalized.
+    void changeHome(String name, String home, Consumer<AccessOutcome> done);
+
+    /// Returns the sorted names of `default` and of the namespaces that were created. Only these
+    /// can have topics, znodes or transactions. The service registry accepts any valid name.
+    List<String> namespaces();
+
+    /// Returns whether [#namespaces] has this name. Allocates nothing.
+    boolean hasNamespace(String name);
+
+    /// Returns a namespace's limit for a kind of resource, or [Quota#UNLIMITED]. Allocates nothing.
+    long quota(String namespace, Quota kind);
+
+    /// Creates a namespace if it is missing, and sets the given quotas; the others are unchanged.
+    /// [Quota#UNLIMITED] removes a quota. Rejected until an upgrade to 0.3.0 is finalized.
+    void putNamespace(String name, Map<Quota, Long> quotas, Consumer<AccessOutcome> done);
+
+    /// Removes a namespace and its quotas, unless it is `default` or the home of a user. The caller
+    /// checks that it has no data.
+    void removeNamespace(String name, Consumer<AccessOutcome> done);
 
     /// Changes only the password, so a concurrent role change is not overwritten.
     void changePassword(String name, String password, Consumer<AccessOutcome> done);

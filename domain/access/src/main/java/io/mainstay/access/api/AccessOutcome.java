@@ -8,7 +8,7 @@ public sealed interface AccessOutcome {
     /// @param revision raft offset in `meta` of the last change to users
     record Done(long revision) implements AccessOutcome {}
 
-    /// There is no such user or token; nothing was changed.
+    /// There is no such user, token or namespace; nothing was changed.
     record NotFound() implements AccessOutcome {}
 
     /// The change definitely did not happen.
@@ -24,6 +24,8 @@ public sealed interface AccessOutcome {
         INVALID,
         /// The change would leave users without an admin.
         LAST_ADMIN,
+        /// The namespace is still the home of a user.
+        IN_USE,
         /// A limit of [AccessLimits] is reached.
         LIMIT,
         /// There is no leader, the node is overloaded, or the disk is full. Retry later.

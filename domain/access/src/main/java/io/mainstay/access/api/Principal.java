@@ -10,8 +10,15 @@ import java.util.List;
 /// @param tags RabbitMQ management tags, see [UserTags]; usually empty
 /// @param createdMs Unix time at which the user was created, which distinguishes it from a later
 ///     user of the same name; [#NOT_STORED] if the caller did not log in as a stored user
+/// @param home the namespace of requests that name none. The caller may have no rights in it, and
+///     its requests are then denied.
 public record Principal(
-        String name, Role role, List<String> namespaces, List<String> tags, long createdMs) {
+        String name,
+        Role role,
+        List<String> namespaces,
+        List<String> tags,
+        long createdMs,
+        String home) {
 
     public static final long NOT_STORED = -1;
 
@@ -21,6 +28,12 @@ public record Principal(
     public Principal {
         namespaces = List.copyOf(namespaces);
         tags = List.copyOf(tags);
+    }
+
+    /// Creates a principal whose home is `default`.
+    public Principal(
+            String name, Role role, List<String> namespaces, List<String> tags, long createdMs) {
+        this(name, role, namespaces, tags, createdMs, Resource.DEFAULT_NAMESPACE);
     }
 
     /// Creates a principal that is not a stored user.
@@ -36,6 +49,10 @@ public record Principal(
     /// Creates an unbound principal without tags that is not a stored user.
     public Principal(String name, Role role) {
         this(name, role, List.of());
+    }
+
+    public Principal withHome(String newHome) {
+        return new Principal(name, role, namespaces, tags, createdMs, newHome);
     }
 
     /// Returns whether the caller is unbound, or bound to this namespace.

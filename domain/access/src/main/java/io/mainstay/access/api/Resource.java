@@ -1,5 +1,7 @@
 package io.mainstay.access.api;
 
+import io.mainstay.common.NamespaceName;
+
 import java.util.Locale;
 
 /// The object of a request.
@@ -8,8 +10,7 @@ import java.util.Locale;
 /// @param name empty for all resources of the type in the namespace
 public record Resource(ResourceType type, String namespace, String name) {
 
-    /// The namespace of topics, consumer groups, znodes, locks, transactions and jobs.
-    public static final String DEFAULT_NAMESPACE = "default";
+    public static final String DEFAULT_NAMESPACE = NamespaceName.DEFAULT;
 
     public static final Resource CLUSTER = global(ResourceType.CLUSTER, "");
 

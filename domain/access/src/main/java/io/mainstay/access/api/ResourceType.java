@@ -4,6 +4,8 @@ package io.mainstay.access.api;
 public enum ResourceType {
     /// The cluster as a whole, with its users and metrics.
     CLUSTER,
+    /// A namespace, with its quotas.
+    NAMESPACE,
     /// A service of the registry.
     SERVICE,
     /// A virtual host, with its exchanges and queues.

@@ -10,7 +10,8 @@ import java.util.List;
 ///     empty
 /// @param tokens token labels, sorted
 /// @param createdMs Unix time of the command that created the user
-/// @param changedMs Unix time of the last change to role, password or namespaces
+/// @param changedMs Unix time of the last change to role, password, namespaces or home
+/// @param home see [Principal#home]
 public record UserInfo(
         String name,
         Role role,
@@ -18,7 +19,8 @@ public record UserInfo(
         List<String> tags,
         List<String> tokens,
         long createdMs,
-        long changedMs) {
+        long changedMs,
+        String home) {
     public UserInfo {
         namespaces = List.copyOf(namespaces);
         tags = List.copyOf(tags);
@@ -26,6 +28,6 @@ public record UserInfo(
     }
 
     public Principal principal() {
-        return new Principal(name, role, namespaces, tags, createdMs);
+        return new Principal(name, role, namespaces, tags, createdMs, home);
     }
 }

@@ -1,12 +1,14 @@
 package io.mainstay.access.command;
 
 import io.mainstay.access.api.AuthPort;
+import io.mainstay.access.api.Quota;
 import io.mainstay.access.api.Role;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
-/// A change to users, tokens or ports. Secrets are hashed beforehand, so the raft log never
+/// A change to users, tokens, namespaces or ports. Secrets are hashed beforehand, so the raft log never
 /// contains a password or token.
 public sealed interface AccessCommand {
 
@@ -75,6 +77,30 @@ public sealed interface AccessCommand {
             tags = List.copyOf(tags);
         }
     }
+
+    /// Like [PutRestrictedUser] followed by [PutHome], as one change. Since 0.3.0.
+    record PutUserWithHome(
+            String name, Role role, List<String> namespaces, String home, String passwordHash)
+            implements AccessCommand {
+        public PutUserWithHome {
+            namespaces = List.copyOf(namespaces);
+        }
+    }
+
+    /// Sets the home of an existing user, and creates that namespace if it is missing. Since 0.3.0.
+    record PutHome(String name, String home) implements AccessCommand {}
+
+    /// Creates a namespace if it is missing, and sets some of its quotas. Since 0.3.0.
+    ///
+    /// @param quotas [Quota#UNLIMITED] removes a quota
+    record CreateOrUpdateNamespace(String name, Map<Quota, Long> quotas) implements AccessCommand {
+        public CreateOrUpdateNamespace {
+            quotas = Map.copyOf(quotas);
+        }
+    }
+
+    /// Since 0.3.0.
+    record RemoveNamespace(String name) implements AccessCommand {}
 
     /// Makes the ports require credentials.
     record ClosePorts(Set<AuthPort> ports) implements AccessCommand {

@@ -1,7 +1,9 @@
 package io.mainstay.access.command;
 
 import io.mainstay.access.command.AccessCommand.ClosePorts;
+import io.mainstay.access.command.AccessCommand.CreateOrUpdateNamespace;
 import io.mainstay.access.command.AccessCommand.OpenPorts;
+import io.mainstay.access.command.AccessCommand.PutHome;
 import io.mainstay.access.command.AccessCommand.PutMessagingUser;
 import io.mainstay.access.command.AccessCommand.PutNamespaces;
 import io.mainstay.access.command.AccessCommand.PutPassword;
@@ -9,7 +11,9 @@ import io.mainstay.access.command.AccessCommand.PutRestrictedUser;
 import io.mainstay.access.command.AccessCommand.PutTaggedUser;
 import io.mainstay.access.command.AccessCommand.PutToken;
 import io.mainstay.access.command.AccessCommand.PutUser;
+import io.mainstay.access.command.AccessCommand.PutUserWithHome;
 import io.mainstay.access.command.AccessCommand.PutVhostUser;
+import io.mainstay.access.command.AccessCommand.RemoveNamespace;
 import io.mainstay.access.command.AccessCommand.RemoveToken;
 import io.mainstay.access.command.AccessCommand.RemoveUser;
 import io.mainstay.access.command.AccessCommand.UpgradeHash;
@@ -35,7 +39,13 @@ import java.nio.ByteBuffer;
 /// 10 PutMessagingUser   name, tags, password hash
 /// 11 ClosePorts         ports (1 byte)
 /// 12 OpenPorts          ports
-/// 13 PutVhostUser       name, tags, password hash; at [FormatLevel#V0_3]
+///
+/// At FormatLevel.V0_3:
+/// 13 PutVhostUser             name, tags, password hash
+/// 14 PutUserWithHome          role (1 byte), name, namespaces, home, password hash
+/// 15 PutHome                  name, home
+/// 16 CreateOrUpdateNamespace  name, quotas
+/// 17 RemoveNamespace          name
 /// ```
 /// The encoding of a kind never changes, so every existing log stays readable. A different encoding
 /// needs a new kind.
@@ -47,7 +57,15 @@ public final class AccessCommandCodec {
 
     /// Returns the format level of a command's encoding.
     public static int level(AccessCommand command) {
-        return command instanceof PutVhostUser ? FormatLevel.V0_3 : VERSION;
+        return switch (command) {
+            case PutVhostUser _,
+                    PutUserWithHome _,
+                    PutHome _,
+                    CreateOrUpdateNamespace _,
+                    RemoveNamespace _ ->
+                    FormatLevel.V0_3;
+            default -> VERSION;
+        };
     }
 
     public static ByteBuffer encode(AccessCommand command) {
@@ -115,6 +133,28 @@ public final class AccessCommandCodec {
                 AccessFieldCodec.strings(out, put.tags());
                 AccessFieldCodec.string(out, put.passwordHash());
             }
+            case PutUserWithHome put -> {
+                out.write(14);
+                out.write(put.role().number());
+                AccessFieldCodec.string(out, put.name());
+                AccessFieldCodec.strings(out, put.namespaces());
+                AccessFieldCodec.string(out, put.home());
+                AccessFieldCodec.string(out, put.passwordHash());
+            }
+            case PutHome put -> {
+                out.write(15);
+                AccessFieldCodec.string(out, put.name());
+                AccessFieldCodec.string(out, put.home());
+            }
+            case CreateOrUpdateNamespace put -> {
+                out.write(16);
+                AccessFieldCodec.string(out, put.name());
+                AccessFieldCodec.quotas(out, put.quotas());
+            }
+            case RemoveNamespace remove -> {
+                out.write(17);
+                AccessFieldCodec.string(out, remove.name());
+            }
             case ClosePorts close -> {
                 out.write(11);
                 AccessFieldCodec.ports(out, close.ports());
@@ -178,6 +218,20 @@ public final class AccessCommandCodec {
                             AccessFieldCodec.string(in),
                             AccessFieldCodec.strings(in),
                             AccessFieldCodec.string(in));
+            case 14 -> {
+                var role = AccessFieldCodec.role(in);
+                yield new PutUserWithHome(
+                        AccessFieldCodec.string(in),
+                        role,
+                        AccessFieldCodec.strings(in),
+                        AccessFieldCodec.string(in),
+                        AccessFieldCodec.string(in));
+            }
+            case 15 -> new PutHome(AccessFieldCodec.string(in), AccessFieldCodec.string(in));
+            case 16 ->
+                    new CreateOrUpdateNamespace(
+                            AccessFieldCodec.string(in), AccessFieldCodec.quotas(in));
+            case 17 -> new RemoveNamespace(AccessFieldCodec.string(in));
             default -> throw new Check.InvariantViolation("Unknown access command kind " + kind);
         };
     }

@@ -1,6 +1,7 @@
 package io.mainstay.access.command;
 
 import io.mainstay.access.api.AuthPort;
+import io.mainstay.access.api.Quota;
 import io.mainstay.access.api.Role;
 import io.mainstay.common.Check;
 
@@ -8,13 +9,17 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /// Encodes and decodes the fields of access commands and snapshots. Numbers are big-endian. A
 /// string is a 2-byte length followed by UTF-8. A list is a 1-byte count followed by at most 255
-/// strings. A set of ports is a 1-byte bit mask.
+/// strings. A set of ports is a 1-byte bit mask. Quotas are a 1-byte count followed by pairs of
+/// a 1-byte kind and an 8-byte limit, in the order of the kinds.
 public final class AccessFieldCodec {
 
     private AccessFieldCodec() {}
@@ -79,6 +84,28 @@ public final class AccessFieldCodec {
         }
         Check.that(bits == 0, "Unknown port bits: %d", bits);
         return ports;
+    }
+
+    public static void quotas(ByteArrayOutputStream out, Map<Quota, Long> quotas) {
+        out.write(quotas.size());
+        quotas.entrySet().stream()
+                .sorted(Comparator.comparingInt(quota -> quota.getKey().number()))
+                .forEach(
+                        quota -> {
+                            out.write(quota.getKey().number());
+                            number(out, quota.getValue());
+                        });
+    }
+
+    public static Map<Quota, Long> quotas(ByteBuffer in) {
+        Map<Quota, Long> quotas = new EnumMap<>(Quota.class);
+        for (int count = in.get() & 0xff; count > 0; count--) {
+            int number = in.get() & 0xff;
+            quotas.put(
+                    Check.present(Quota.ofNumber(number), "Unknown quota number %d", number),
+                    in.getLong());
+        }
+        return Map.copyOf(quotas);
     }
 
     public static Role role(ByteBuffer in) {

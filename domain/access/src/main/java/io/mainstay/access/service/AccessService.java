@@ -9,6 +9,7 @@ import io.mainstay.access.api.AuthPort;
 import io.mainstay.access.api.HashAlgorithm;
 import io.mainstay.access.api.PortAuthPolicy;
 import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.Quota;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.api.ScramSecret;
 import io.mainstay.access.api.UserInfo;
@@ -36,6 +37,7 @@ import org.slf4j.LoggerFactory;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -225,6 +227,71 @@ public final class AccessService implements AccessControl {
                     password,
                     done,
                     hash -> new AccessCommand.PutRestrictedUser(name, role, sorted, hash));
+        }
+    }
+
+    @Override
+    public void putUser(
+            String name,
+            Role role,
+            List<String> namespaces,
+            String home,
+            @Nullable String password,
+            Consumer<AccessOutcome> done) {
+        if (validateNamespaces(namespaces, done) && validateNamespaces(List.of(home), done)) {
+            List<String> sorted = sorted(namespaces);
+            Function<String, AccessCommand> command =
+                    hash -> new AccessCommand.PutUserWithHome(name, role, sorted, home, hash);
+            if (password != null) {
+                proposeWithPassword(name, password, done, command);
+            } else if (validateRabbitName(name, done)) {
+                propose(command.apply(""), done);
+            }
+        }
+    }
+
+    @Override
+    public void changeHome(String name, String home, Consumer<AccessOutcome> done) {
+        if (validateRabbitName(name, done) && validateNamespaces(List.of(home), done)) {
+            propose(new AccessCommand.PutHome(name, home), done);
+        }
+    }
+
+    @Override
+    public List<String> namespaces() {
+        return Stream.concat(
+                        Stream.of(NamespaceName.DEFAULT),
+                        machine.view().namespaces().keySet().stream())
+                .sorted()
+                .distinct()
+                .toList();
+    }
+
+    @Override
+    public boolean hasNamespace(String name) {
+        return name.equals(NamespaceName.DEFAULT) || machine.view().namespaces().containsKey(name);
+    }
+
+    @Override
+    public long quota(String namespace, Quota kind) {
+        Map<Quota, Long> quotas = machine.view().namespaces().get(namespace);
+        Long limit = quotas == null ? null : quotas.get(kind);
+        return limit == null ? Quota.UNLIMITED : limit;
+    }
+
+    @Override
+    public void putNamespace(String name, Map<Quota, Long> quotas, Consumer<AccessOutcome> done) {
+        if (quotas.values().stream().anyMatch(limit -> limit < 0)) {
+            done.accept(new Rejected(Reason.INVALID, "a quota must not be negative"));
+        } else if (validateNamespaces(List.of(name), done)) {
+            propose(new AccessCommand.CreateOrUpdateNamespace(name, quotas), done);
+        }
+    }
+
+    @Override
+    public void removeNamespace(String name, Consumer<AccessOutcome> done) {
+        if (validateNamespaces(List.of(name), done)) {
+            propose(new AccessCommand.RemoveNamespace(name), done);
         }
     }
 
@@ -486,6 +553,10 @@ public final class AccessService implements AccessControl {
                     case AccessCommand.PutTaggedUser put -> false;
                     case AccessCommand.PutMessagingUser put -> false;
                     case AccessCommand.PutVhostUser put -> false;
+                    case AccessCommand.PutUserWithHome put -> false;
+                    case AccessCommand.PutHome put -> false;
+                    case AccessCommand.CreateOrUpdateNamespace put -> false;
+                    case AccessCommand.RemoveNamespace remove -> true;
                     case AccessCommand.ClosePorts close -> false;
                     case AccessCommand.OpenPorts open -> false;
                     case AccessCommand.UpgradeHash upgrade -> false;

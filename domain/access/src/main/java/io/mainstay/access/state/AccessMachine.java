@@ -7,11 +7,14 @@ import io.mainstay.access.api.AccessOutcome.NotFound;
 import io.mainstay.access.api.AccessOutcome.Reason;
 import io.mainstay.access.api.AccessOutcome.Rejected;
 import io.mainstay.access.api.PortAuthPolicy;
+import io.mainstay.access.api.Quota;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.api.UserTags;
 import io.mainstay.access.command.AccessCommand;
 import io.mainstay.access.command.AccessCommand.ClosePorts;
+import io.mainstay.access.command.AccessCommand.CreateOrUpdateNamespace;
 import io.mainstay.access.command.AccessCommand.OpenPorts;
+import io.mainstay.access.command.AccessCommand.PutHome;
 import io.mainstay.access.command.AccessCommand.PutMessagingUser;
 import io.mainstay.access.command.AccessCommand.PutNamespaces;
 import io.mainstay.access.command.AccessCommand.PutPassword;
@@ -19,33 +22,39 @@ import io.mainstay.access.command.AccessCommand.PutRestrictedUser;
 import io.mainstay.access.command.AccessCommand.PutTaggedUser;
 import io.mainstay.access.command.AccessCommand.PutToken;
 import io.mainstay.access.command.AccessCommand.PutUser;
+import io.mainstay.access.command.AccessCommand.PutUserWithHome;
 import io.mainstay.access.command.AccessCommand.PutVhostUser;
+import io.mainstay.access.command.AccessCommand.RemoveNamespace;
 import io.mainstay.access.command.AccessCommand.RemoveToken;
 import io.mainstay.access.command.AccessCommand.RemoveUser;
 import io.mainstay.access.command.AccessCommand.UpgradeHash;
 import io.mainstay.access.command.AccessCommandCodec;
 import io.mainstay.access.view.AccessView;
 import io.mainstay.access.view.UserRecord;
+import io.mainstay.common.NamespaceName;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
 
 import java.nio.ByteBuffer;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// The state machine for users and for the ports that require credentials (*closed* ports). Runs in
-/// `meta`, the raft group for cluster metadata.
+/// The state machine for users, namespaces and the ports that require credentials (*closed* ports).
+/// Runs in `meta`, the raft group for cluster metadata.
 ///
 /// Invariants: if any user exists, at least one is an admin; no admin is restricted to namespaces;
-/// without users no port is closed.
+/// without users no port is closed; every home other than `default` is a stored namespace.
 ///
 /// Confined to the apply thread of `meta`, except [#view], which any thread may call.
 public final class AccessMachine implements StateMachine<AccessCommand, AccessOutcome> {
 
     private final TreeMap<String, UserRecord> users = new TreeMap<>();
+    private final TreeMap<String, Map<Quota, Long>> storedNamespaces = new TreeMap<>();
     private PortAuthPolicy ports = PortAuthPolicy.OPEN;
     private long revision;
     private boolean changed;
@@ -74,14 +83,11 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                 switch (command) {
                     case PutUser put ->
                             putUser(offset, timeMs, put, namespacesAfter(put.name(), put.role()));
-                    case PutRestrictedUser put ->
-                            put.role() == Role.ADMIN && !put.namespaces().isEmpty()
-                                    ? rejectRestrictedAdmin(put.name())
-                                    : putUser(
-                                            offset,
-                                            timeMs,
-                                            new PutUser(put.name(), put.role(), put.passwordHash()),
-                                            put.namespaces());
+                    case PutRestrictedUser put -> putRestrictedUser(offset, timeMs, put);
+                    case PutUserWithHome put -> putUserWithHome(offset, timeMs, put);
+                    case PutHome put -> putHome(offset, timeMs, put);
+                    case CreateOrUpdateNamespace put -> putNamespace(offset, put);
+                    case RemoveNamespace remove -> removeNamespace(offset, remove.name());
                     case PutNamespaces put -> putNamespaces(offset, timeMs, put);
                     case PutPassword put -> putPassword(offset, timeMs, put);
                     case PutTaggedUser put -> {
@@ -118,6 +124,84 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                     case RemoveToken remove -> removeToken(offset, remove);
                 };
         return Applied.of(outcome);
+    }
+
+    private AccessOutcome putRestrictedUser(long offset, long timeMs, PutRestrictedUser put) {
+        return put.role() == Role.ADMIN && !put.namespaces().isEmpty()
+                ? rejectRestrictedAdmin(put.name())
+                : putUser(
+                        offset,
+                        timeMs,
+                        new PutUser(put.name(), put.role(), put.passwordHash()),
+                        put.namespaces());
+    }
+
+    private AccessOutcome putUserWithHome(long offset, long timeMs, PutUserWithHome put) {
+        if (!hasRoomFor(put.home())) {
+            return rejectNamespaceLimit();
+        }
+        AccessOutcome result =
+                putRestrictedUser(
+                        offset,
+                        timeMs,
+                        new PutRestrictedUser(
+                                put.name(), put.role(), put.namespaces(), put.passwordHash()));
+        return result instanceof Done
+                ? putHome(offset, timeMs, new PutHome(put.name(), put.home()))
+                : result;
+    }
+
+    private AccessOutcome putHome(long offset, long timeMs, PutHome put) {
+        UserRecord old = users.get(put.name());
+        if (old == null) {
+            return new NotFound();
+        }
+        if (!hasRoomFor(put.home())) {
+            return rejectNamespaceLimit();
+        }
+        if (!put.home().equals(NamespaceName.DEFAULT)) {
+            storedNamespaces.putIfAbsent(put.home(), Map.of());
+        }
+        users.put(put.name(), old.withHome(put.home(), timeMs));
+        return recordChange(offset);
+    }
+
+    private AccessOutcome putNamespace(long offset, CreateOrUpdateNamespace put) {
+        if (!hasRoomFor(put.name())) {
+            return rejectNamespaceLimit();
+        }
+        Map<Quota, Long> quotas = new EnumMap<>(Quota.class);
+        quotas.putAll(storedNamespaces.getOrDefault(put.name(), Map.of()));
+        quotas.putAll(put.quotas());
+        quotas.values().removeIf(limit -> limit == Quota.UNLIMITED);
+        storedNamespaces.put(put.name(), Map.copyOf(quotas));
+        return recordChange(offset);
+    }
+
+    private AccessOutcome removeNamespace(long offset, String name) {
+        if (name.equals(NamespaceName.DEFAULT)) {
+            return new Rejected(Reason.INVALID, "namespace 'default' cannot be deleted");
+        }
+        for (UserRecord user : users.values()) {
+            if (user.home().equals(name)) {
+                return new Rejected(
+                        Reason.IN_USE,
+                        "namespace '" + name + "' is the home of user '" + user.name() + "'");
+            }
+        }
+        return storedNamespaces.remove(name) == null ? new NotFound() : recordChange(offset);
+    }
+
+    private boolean hasRoomFor(String namespace) {
+        return storedNamespaces.size() < AccessLimits.MAX_NAMESPACES
+                || storedNamespaces.containsKey(namespace)
+                || namespace.equals(NamespaceName.DEFAULT);
+    }
+
+    private static Rejected rejectNamespaceLimit() {
+        return new Rejected(
+                Reason.LIMIT,
+                "the limit of " + AccessLimits.MAX_NAMESPACES + " namespaces is reached");
     }
 
     private AccessOutcome putPorts(long offset, PortAuthPolicy newPorts) {
@@ -157,7 +241,8 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                         old.passwordHash(),
                         old.tokens(),
                         old.createdMs(),
-                        timeMs));
+                        timeMs,
+                        old.home()));
         return recordChange(offset);
     }
 
@@ -198,7 +283,8 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                                 hash,
                                 new TreeMap<>(),
                                 timeMs,
-                                timeMs)
+                                timeMs,
+                                NamespaceName.DEFAULT)
                         : new UserRecord(
                                 put.name(),
                                 put.role(),
@@ -207,7 +293,8 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                                 hash.isEmpty() ? old.passwordHash() : hash,
                                 old.tokens(),
                                 old.createdMs(),
-                                timeMs));
+                                timeMs,
+                                old.home()));
         return recordChange(offset);
     }
 
@@ -249,7 +336,8 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                         upgrade.newHash(),
                         old.tokens(),
                         old.createdMs(),
-                        old.changedMs()));
+                        old.changedMs(),
+                        old.home()));
         return recordChange(offset);
     }
 
@@ -268,7 +356,8 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                         put.passwordHash(),
                         old.tokens(),
                         old.createdMs(),
-                        timeMs));
+                        timeMs,
+                        old.home()));
         return recordChange(offset);
     }
 
@@ -331,7 +420,7 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
     @Override
     public void publish(long appliedOffset) {
         if (changed) {
-            view = AccessView.of(revision, users, ports);
+            view = AccessView.of(revision, users, ports, storedNamespaces);
             changed = false;
             listeners.forEach(Runnable::run);
         }
@@ -339,13 +428,17 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
 
     @Override
     public void snapshot(SnapshotSink sink) {
-        sink.write(ByteBuffer.wrap(AccessSnapshotCodec.encode(revision, users, ports)));
+        sink.write(
+                ByteBuffer.wrap(
+                        AccessSnapshotCodec.encode(revision, users, ports, storedNamespaces)));
     }
 
     @Override
     public void restore(int version, ByteBuffer section) {
         users.clear();
-        AccessSnapshotCodec.Metadata metadata = AccessSnapshotCodec.decode(version, section, users);
+        storedNamespaces.clear();
+        AccessSnapshotCodec.Metadata metadata =
+                AccessSnapshotCodec.decode(version, section, users, storedNamespaces);
         revision = metadata.revision();
         ports = metadata.ports();
         changed = true;
@@ -356,11 +449,16 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         return AccessSnapshotCodec.VERSION;
     }
 
+    @Override
+    public int writtenVersion() {
+        return AccessSnapshotCodec.writtenVersion(storedNamespaces);
+    }
+
     /// Returns the FNV-1a hash of the snapshot.
     @Override
     public long digest() {
         long digest = 0xcbf29ce484222325L;
-        for (byte b : AccessSnapshotCodec.encode(revision, users, ports)) {
+        for (byte b : AccessSnapshotCodec.encode(revision, users, ports, storedNamespaces)) {
             digest = (digest ^ (b & 0xff)) * 0x100000001b3L;
         }
         return digest;

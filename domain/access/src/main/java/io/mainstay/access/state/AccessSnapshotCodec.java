@@ -2,15 +2,18 @@ package io.mainstay.access.state;
 
 import io.mainstay.access.api.AuthPort;
 import io.mainstay.access.api.PortAuthPolicy;
+import io.mainstay.access.api.Quota;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.command.AccessFieldCodec;
 import io.mainstay.access.view.UserRecord;
 import io.mainstay.common.Check;
+import io.mainstay.common.NamespaceName;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -20,16 +23,32 @@ import java.util.TreeMap;
 /// (label, digest)…, namespaces, tags`, then `0`, the closed ports (those that require credentials)
 /// and the ports kept open.
 ///
+/// Version 6 adds each user's home after its tags, and ends with `1, name, quotas` for each
+/// namespace in name order, then `0`. It is written only if a namespace is stored, which every home
+/// other than `default` is.
+///
 /// Older versions are read but not written. Version 4 lacks [AuthPort#ZOOKEEPER], which is read as
 /// closed if all other ports were. Version 3 lacks ports: all are closed if users exist. Version 2
 /// also lacks tags, and version 1 also lacks namespaces.
 final class AccessSnapshotCodec {
 
-    static final int VERSION = 5;
+    static final int VERSION = 6;
+
+    private static final int VERSION_WITHOUT_NAMESPACES = 5;
 
     private AccessSnapshotCodec() {}
 
-    static byte[] encode(long revision, SortedMap<String, UserRecord> users, PortAuthPolicy ports) {
+    /// Returns the lowest version that can represent the state.
+    static int writtenVersion(SortedMap<String, Map<Quota, Long>> namespaces) {
+        return namespaces.isEmpty() ? VERSION_WITHOUT_NAMESPACES : VERSION;
+    }
+
+    static byte[] encode(
+            long revision,
+            SortedMap<String, UserRecord> users,
+            PortAuthPolicy ports,
+            SortedMap<String, Map<Quota, Long>> namespaces) {
+        boolean hasNamespaces = writtenVersion(namespaces) > VERSION_WITHOUT_NAMESPACES;
         ByteArrayOutputStream out = new ByteArrayOutputStream(256);
         AccessFieldCodec.number(out, revision);
         for (UserRecord user : users.values()) {
@@ -48,18 +67,34 @@ final class AccessSnapshotCodec {
                             });
             AccessFieldCodec.strings(out, user.namespaces());
             AccessFieldCodec.strings(out, user.tags());
+            if (hasNamespaces) {
+                AccessFieldCodec.string(out, user.home());
+            }
         }
         out.write(0);
         AccessFieldCodec.ports(out, ports.closed());
         AccessFieldCodec.ports(out, ports.keptOpen());
+        if (hasNamespaces) {
+            namespaces.forEach(
+                    (name, quotas) -> {
+                        out.write(1);
+                        AccessFieldCodec.string(out, name);
+                        AccessFieldCodec.quotas(out, quotas);
+                    });
+            out.write(0);
+        }
         return out.toByteArray();
     }
 
-    /// The contents of a snapshot other than the users.
+    /// The contents of a snapshot other than the users and namespaces.
     record Metadata(long revision, PortAuthPolicy ports) {}
 
-    /// Decodes a snapshot into `users`, which must be empty.
-    static Metadata decode(int version, ByteBuffer in, SortedMap<String, UserRecord> users) {
+    /// Decodes a snapshot into `users` and `storedNamespaces`, which must be empty.
+    static Metadata decode(
+            int version,
+            ByteBuffer in,
+            SortedMap<String, UserRecord> users,
+            SortedMap<String, Map<Quota, Long>> storedNamespaces) {
         Check.that(
                 version >= 1 && version <= VERSION,
                 "Unsupported access snapshot version %d",
@@ -78,10 +113,19 @@ final class AccessSnapshotCodec {
             }
             List<String> namespaces = version == 1 ? List.of() : AccessFieldCodec.strings(in);
             List<String> tags = version <= 2 ? List.of() : AccessFieldCodec.strings(in);
+            String home = version <= 5 ? NamespaceName.DEFAULT : AccessFieldCodec.string(in);
             users.put(
                     name,
                     new UserRecord(
-                            name, role, namespaces, tags, hash, tokens, createdMs, changedMs));
+                            name,
+                            role,
+                            namespaces,
+                            tags,
+                            hash,
+                            tokens,
+                            createdMs,
+                            changedMs,
+                            home));
         }
         if (version <= 3) {
             return new Metadata(
@@ -90,6 +134,9 @@ final class AccessSnapshotCodec {
         }
         PortAuthPolicy ports =
                 new PortAuthPolicy(AccessFieldCodec.ports(in), AccessFieldCodec.ports(in));
+        while (version > VERSION_WITHOUT_NAMESPACES && in.get() != 0) {
+            storedNamespaces.put(AccessFieldCodec.string(in), AccessFieldCodec.quotas(in));
+        }
         return new Metadata(revision, version == 4 ? withZooKeeper(ports) : ports);
     }
 

@@ -2,6 +2,7 @@ package io.mainstay.access.view;
 
 import io.mainstay.access.api.PortAuthPolicy;
 import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.Quota;
 import io.mainstay.access.api.UserInfo;
 
 import java.util.Collections;
@@ -17,16 +18,22 @@ import java.util.TreeMap;
 /// @param users by name
 /// @param ports the non-messaging ports that require credentials
 /// @param tokens the owner of each token, by token digest
+/// @param namespaces the quotas of each stored namespace
 public record AccessView(
         long revision,
         SortedMap<String, UserRecord> users,
         PortAuthPolicy ports,
-        Map<String, Principal> tokens) {
+        Map<String, Principal> tokens,
+        SortedMap<String, Map<Quota, Long>> namespaces) {
 
-    public static final AccessView EMPTY = of(0, new TreeMap<>(), PortAuthPolicy.OPEN);
+    public static final AccessView EMPTY =
+            of(0, new TreeMap<>(), PortAuthPolicy.OPEN, new TreeMap<>());
 
     public static AccessView of(
-            long revision, SortedMap<String, UserRecord> users, PortAuthPolicy ports) {
+            long revision,
+            SortedMap<String, UserRecord> users,
+            PortAuthPolicy ports,
+            SortedMap<String, Map<Quota, Long>> namespaces) {
         Map<String, Principal> tokens = new HashMap<>();
         for (UserRecord user : users.values()) {
             Principal principal = user.principal();
@@ -36,7 +43,8 @@ public record AccessView(
                 revision,
                 Collections.unmodifiableSortedMap(new TreeMap<>(users)),
                 ports,
-                Collections.unmodifiableMap(tokens));
+                Collections.unmodifiableMap(tokens),
+                Collections.unmodifiableSortedMap(new TreeMap<>(namespaces)));
     }
 
     /// Returns the public view of a user, without secrets.
@@ -48,6 +56,7 @@ public record AccessView(
                 user.tags(),
                 List.copyOf(user.tokens().keySet()),
                 user.createdMs(),
-                user.changedMs());
+                user.changedMs(),
+                user.home());
     }
 }

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 ///     no password
 /// @param namespaces the namespaces that the user is restricted to, sorted; empty if unrestricted
 /// @param tokens digest by label, unmodifiable
+/// @param home see [Principal#home]
 public record UserRecord(
         String name,
         Role role,
@@ -23,7 +24,8 @@ public record UserRecord(
         String passwordHash,
         SortedMap<String, String> tokens,
         long createdMs,
-        long changedMs) {
+        long changedMs,
+        String home) {
 
     public UserRecord {
         namespaces = List.copyOf(namespaces);
@@ -33,12 +35,25 @@ public record UserRecord(
 
     public UserRecord withTokens(SortedMap<String, String> changedTokens) {
         return new UserRecord(
-                name, role, namespaces, tags, passwordHash, changedTokens, createdMs, changedMs);
+                name,
+                role,
+                namespaces,
+                tags,
+                passwordHash,
+                changedTokens,
+                createdMs,
+                changedMs,
+                home);
+    }
+
+    public UserRecord withHome(String newHome, long timeMs) {
+        return new UserRecord(
+                name, role, namespaces, tags, passwordHash, tokens, createdMs, timeMs, newHome);
     }
 
     /// Returns the identity that heads see after authentication.
     public Principal principal() {
-        return new Principal(name, role, namespaces, tags, createdMs);
+        return new Principal(name, role, namespaces, tags, createdMs, home);
     }
 
     /// Omits the hash.

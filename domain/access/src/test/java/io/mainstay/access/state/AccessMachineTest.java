@@ -13,10 +13,13 @@ import io.mainstay.access.api.AccessOutcome.Rejected;
 import io.mainstay.access.api.AuthPort;
 import io.mainstay.access.api.PortAuthPolicy;
 import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.Quota;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.command.AccessCommand;
 import io.mainstay.access.command.AccessCommand.ClosePorts;
+import io.mainstay.access.command.AccessCommand.CreateOrUpdateNamespace;
 import io.mainstay.access.command.AccessCommand.OpenPorts;
+import io.mainstay.access.command.AccessCommand.PutHome;
 import io.mainstay.access.command.AccessCommand.PutMessagingUser;
 import io.mainstay.access.command.AccessCommand.PutNamespaces;
 import io.mainstay.access.command.AccessCommand.PutPassword;
@@ -24,7 +27,9 @@ import io.mainstay.access.command.AccessCommand.PutRestrictedUser;
 import io.mainstay.access.command.AccessCommand.PutTaggedUser;
 import io.mainstay.access.command.AccessCommand.PutToken;
 import io.mainstay.access.command.AccessCommand.PutUser;
+import io.mainstay.access.command.AccessCommand.PutUserWithHome;
 import io.mainstay.access.command.AccessCommand.PutVhostUser;
+import io.mainstay.access.command.AccessCommand.RemoveNamespace;
 import io.mainstay.access.command.AccessCommand.RemoveToken;
 import io.mainstay.access.command.AccessCommand.RemoveUser;
 import io.mainstay.access.command.AccessCommand.UpgradeHash;
@@ -37,6 +42,7 @@ import org.junit.jupiter.api.Test;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -63,6 +69,38 @@ class AccessMachineTest {
             AccessMachine machine, String name, Role role, List<String> namespaces) {
         long createdMs = machine.view().users().get(name).createdMs();
         return new Principal(name, role, namespaces, List.of(), createdMs);
+    }
+
+    @Test
+    void homeSurvivesOtherChangesAndKeepsItsNamespace() {
+        AccessMachine machine = new AccessMachine();
+        apply(machine, new PutUser("root", Role.ADMIN, "h"));
+        apply(machine, new PutRestrictedUser("bound", Role.SERVICE, List.of("a"), "h"));
+        assertThat(machine.view().users().get("bound").home()).isEqualTo("default");
+        assertThat(machine.writtenVersion()).isEqualTo(5);
+
+        apply(machine, new PutUserWithHome("shop", Role.SERVICE, List.of("a"), "a", "h"));
+        apply(machine, new PutPassword("shop", "h2"));
+        apply(machine, new PutUser("shop", Role.OPERATOR, ""));
+        apply(machine, new PutNamespaces("shop", List.of("a", "b")));
+        assertThat(machine.view().users().get("shop").principal().home()).isEqualTo("a");
+        assertThat(apply(machine, new RemoveNamespace("a"))).isInstanceOf(Rejected.class);
+
+        apply(machine, new PutHome("shop", "default"));
+        assertThat(apply(machine, new RemoveNamespace("a"))).isInstanceOf(Done.class);
+        assertThat(machine.view().namespaces()).isEmpty();
+    }
+
+    @Test
+    void quotasAreChangedOneByOne() {
+        AccessMachine machine = new AccessMachine();
+        apply(machine, new CreateOrUpdateNamespace("a", Map.of(Quota.TOPICS, 1L, Quota.JOBS, 2L)));
+        apply(
+                machine,
+                new CreateOrUpdateNamespace(
+                        "a", Map.of(Quota.JOBS, Quota.UNLIMITED, Quota.LOCKS, 0L)));
+        assertThat(machine.view().namespaces().get("a"))
+                .isEqualTo(Map.of(Quota.TOPICS, 1L, Quota.LOCKS, 0L));
     }
 
     @Test
@@ -95,7 +133,7 @@ class AccessMachineTest {
                     bytes.writeBytes(copy);
                 });
         AccessMachine other = new AccessMachine();
-        other.restore(machine.snapshotVersion(), ByteBuffer.wrap(bytes.toByteArray()));
+        other.restore(machine.writtenVersion(), ByteBuffer.wrap(bytes.toByteArray()));
         other.publish(0);
         return other;
     }

@@ -168,7 +168,8 @@ final class AdminCalls implements Handler<HttpServerRequest> {
                             request,
                             principal,
                             pathParams == null ? List.of() : pathParams,
-                            route.response()));
+                            route.response(),
+                            access));
         }
     }
 

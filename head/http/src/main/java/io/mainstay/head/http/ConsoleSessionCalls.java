@@ -132,7 +132,8 @@ final class ConsoleSessionCalls {
                     AdminPermission.rolesFor(Action.MONITOR));
         } else {
             sessions.open(request.http(), user);
-            Principal principal = new Principal(name, user.role(), user.namespaces());
+            Principal principal =
+                    new Principal(name, user.role(), user.namespaces()).withHome(user.home());
             AdminAuditLog.log(principal, "sign-in from " + request.http().remoteAddress(), "done");
             request.respond(200, toJson(principal, true));
         }
@@ -148,6 +149,7 @@ final class ConsoleSessionCalls {
                 principal.name(),
                 principal.role(),
                 principal.namespaces(),
+                principal.home(),
                 access.isAuthRequired(),
                 signedIn);
     }

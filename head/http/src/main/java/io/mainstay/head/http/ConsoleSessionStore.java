@@ -51,7 +51,8 @@ final class ConsoleSessionStore {
             sessions.remove(cookie.getValue());
             return null;
         }
-        return new Principal(current.name(), current.role(), current.namespaces());
+        return new Principal(current.name(), current.role(), current.namespaces())
+                .withHome(current.home());
     }
 
     private static boolean isUnchanged(UserInfo a, UserInfo b) {

@@ -6,4 +6,9 @@ import java.util.List;
 
 /// The identity of the caller.
 record SessionJson(
-        String user, Role role, List<String> namespaces, boolean users, boolean session) {}
+        String user,
+        Role role,
+        List<String> namespaces,
+        String home,
+        boolean users,
+        boolean session) {}

@@ -534,7 +534,7 @@ paths:
     put:
       tags: [users]
       operationId: putUser
-      summary: Creates a user, or updates the role, password and namespaces of an existing one. Requires the ADMIN role.
+      summary: Creates a user, or updates the role, password, namespaces and home of an existing one. Requires the ADMIN role.
       description: |
         The first user is an ADMIN, and once it exists every request needs credentials. A new user without `password` gets a random one,
         which is returned in this response only. Omitted fields are unchanged; a new user without `namespaces` can access all namespaces.
@@ -552,6 +552,7 @@ paths:
                 role: { $ref: "#/components/schemas/Role" }
                 password: { $ref: "#/components/schemas/Password" }
                 namespaces: { $ref: "#/components/schemas/Namespaces" }
+                home: { $ref: "#/components/schemas/Home" }
       responses:
         "200":
           description: The change is durable.
@@ -3011,8 +3012,10 @@ components:
     Namespace:
       name: namespace
       in: query
-      description: The response is 403 if the user is bound to other namespaces. The first registration creates a namespace; the `Namespaces` schema defines valid names.
-      schema: { type: string, default: default, maxLength: 256 }
+      description: |
+        Default: the caller's home. The response is 403 if the user is bound to other namespaces, and 400 if the namespace does not
+        exist. The service registry accepts every name that the `Namespaces` schema allows.
+      schema: { type: string, maxLength: 256 }
     OnlyNew:
       name: If-None-Match
       in: header
@@ -3144,6 +3147,12 @@ components:
     Port:
       enum: [eureka, grpc, http, zookeeper]
       description: "`http` covers the admin API, the console and metrics. The routes for users and messaging are an exception: they require credentials as soon as a user exists."
+    Home:
+      type: string
+      maxLength: 64
+      description: |
+        The namespace of the user's requests that name none; `default` unless it was set. Setting it creates the namespace, and is
+        possible once an upgrade to 0.3.0 is finalized. A bound user's home must be `default` or one of its namespaces.
     Namespaces:
       type: array
       maxItems: 32
@@ -3535,11 +3544,12 @@ components:
     Session:
       description: The identity of the caller.
       type: object
-      required: [user, role, namespaces, users, session]
+      required: [user, role, namespaces, home, users, session]
       properties:
         user: { type: string, description: Empty if the caller sent no credentials and none were required. }
         role: { $ref: "#/components/schemas/Role" }
         namespaces: { $ref: "#/components/schemas/Namespaces" }
+        home: { $ref: "#/components/schemas/Home" }
         users: { type: boolean, description: Whether any users exist. }
         session: { type: boolean, description: Whether the request was authenticated by a session cookie. }
     SignedOut:
@@ -3576,22 +3586,24 @@ components:
     User:
       description: "A user, without secrets."
       type: object
-      required: [name, role, namespaces, tokens, createdMs, changedMs]
+      required: [name, role, namespaces, home, tokens, createdMs, changedMs]
       properties:
         name: { type: string }
         role: { $ref: "#/components/schemas/Role" }
         namespaces: { $ref: "#/components/schemas/Namespaces" }
+        home: { $ref: "#/components/schemas/Home" }
         tokens: { type: array, items: { type: string }, description: The token labels. }
         createdMs: { type: integer }
-        changedMs: { type: integer, description: "Time of the last change to the role, password or namespaces." }
+        changedMs: { type: integer, description: "Time of the last change to the role, password, namespaces or home." }
     CreatedUser:
       description: A user that was just created.
       type: object
-      required: [name, role, namespaces, first, closed, revision]
+      required: [name, role, namespaces, home, first, closed, revision]
       properties:
         name: { type: string }
         role: { $ref: "#/components/schemas/Role" }
         namespaces: { $ref: "#/components/schemas/Namespaces" }
+        home: { $ref: "#/components/schemas/Home" }
         first: { type: boolean, description: Whether this is the first user. }
         closed: { type: array, items: { $ref: "#/components/schemas/Port" }, description: The ports that require credentials from now on because this user was created. }
         password: { type: string, description: Present only if the node generated the password. }

@@ -37,7 +37,8 @@ final class RabbitErrorMapper {
             case AccessOutcome.NotFound notFound -> throw ManagementApiException.notFound();
             case AccessOutcome.Rejected(AccessOutcome.Reason reason, String why) ->
                     throw switch (reason) {
-                        case INVALID, LAST_ADMIN, LIMIT -> ManagementApiException.badRequest(why);
+                        case INVALID, LAST_ADMIN, IN_USE, LIMIT ->
+                                ManagementApiException.badRequest(why);
                         case UNAVAILABLE -> ManagementApiException.unavailable(why);
                     };
             case AccessOutcome.Unknown(String why) -> throw ManagementApiException.unavailable(why);

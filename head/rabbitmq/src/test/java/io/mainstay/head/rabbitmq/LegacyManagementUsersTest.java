@@ -22,7 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 class LegacyManagementUsersTest {
 
     private static UserInfo user(String name, Role role, String... tags) {
-        return new UserInfo(name, role, List.of(), List.of(tags), List.of(), 0, 0);
+        return new UserInfo(name, role, List.of(), List.of(tags), List.of(), 0, 0, "default");
     }
 
     @Test

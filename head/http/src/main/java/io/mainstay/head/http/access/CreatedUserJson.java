@@ -11,6 +11,7 @@ record CreatedUserJson(
         String name,
         Role role,
         List<String> namespaces,
+        String home,
         boolean first,
         List<String> closed,
         @Nullable String password,

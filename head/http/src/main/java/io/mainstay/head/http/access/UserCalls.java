@@ -4,6 +4,7 @@ import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.api.UserInfo;
+import io.mainstay.common.NamespaceName;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -100,10 +102,16 @@ final class UserCalls {
                     Role role = parseRole(body.string("role"));
                     String password = body.string("password");
                     List<String> namespaces = body.stringList("namespaces");
+                    String home = body.string("home");
                     body.rejectUnknownFields();
                     UserInfo existing = access.user(request.pathParam(0)).orElse(null);
                     if (existing == null) {
-                        add(request, role, password, namespaces);
+                        add(request, role, password, namespaces, home);
+                    } else if (request.isCreateOnly()) {
+                        UserChangeResponses.respondExists(
+                                request, "user " + existing.name() + " already exists");
+                    } else if (home != null) {
+                        updateWithHome(request, existing, role, password, namespaces, home);
                     } else {
                         update(request, existing, role, password, namespaces);
                     }
@@ -114,7 +122,8 @@ final class UserCalls {
             AdminRequest request,
             @Nullable Role requestedRole,
             @Nullable String requestedPassword,
-            @Nullable List<String> requestedNamespaces)
+            @Nullable List<String> requestedNamespaces,
+            @Nullable String requestedHome)
             throws BadRequestException {
         Role role = requestedRole == null && !access.isAuthRequired() ? Role.ADMIN : requestedRole;
         if (role == null) {
@@ -126,24 +135,51 @@ final class UserCalls {
         boolean first = !access.isAuthRequired();
         List<String> closed = role == Role.CLIENT ? List.of() : portsClosedByNewUser.get();
         String generated = requestedPassword == null ? password : null;
-        access.putUser(
-                name,
-                role,
-                namespaces,
-                password,
+        String home = Objects.requireNonNullElse(requestedHome, NamespaceName.DEFAULT);
+        Consumer<AccessOutcome> response =
                 UserChangeResponses.responder(
                         request,
-                        "new user " + name + " = " + role + namespaceSuffix(namespaces),
+                        "new user "
+                                + name
+                                + " = "
+                                + role
+                                + namespaceSuffix(namespaces)
+                                + homeSuffix(requestedHome),
                         201,
                         revision ->
                                 new CreatedUserJson(
                                         name,
                                         role,
                                         namespaces,
+                                        home,
                                         first,
                                         closed,
                                         generated,
-                                        revision)));
+                                        revision));
+        if (home.equals(NamespaceName.DEFAULT)) {
+            access.putUser(name, role, namespaces, password, response);
+        } else {
+            requireRightsInHome(home, namespaces);
+            access.putUser(name, role, namespaces, home, password, response);
+        }
+    }
+
+    /// Rejects a home in which the user could do nothing. `default` is exempt: it is the home of
+    /// bound users that only use the registry and messaging.
+    private static void requireRightsInHome(String home, List<String> namespaces)
+            throws BadRequestException {
+        if (!home.equals(NamespaceName.DEFAULT)
+                && !namespaces.isEmpty()
+                && !namespaces.contains(home)) {
+            throw new BadRequestException(
+                    "home",
+                    "home '" + home + "' is not one of the user's namespaces",
+                    String.join(", ", namespaces));
+        }
+    }
+
+    private static String homeSuffix(@Nullable String home) {
+        return home == null ? "" : " with home " + home;
     }
 
     /// Formats the namespaces for the audit log.
@@ -159,9 +195,7 @@ final class UserCalls {
             @Nullable List<String> namespaces)
             throws BadRequestException {
         String name = existing.name();
-        if (request.isCreateOnly()) {
-            UserChangeResponses.respondExists(request, "user " + name + " already exists");
-        } else if (namespaces != null) {
+        if (namespaces != null) {
             updateWithNamespaces(request, name, role, password, namespaces);
         } else if (role != null && password != null) {
             String description = "user " + name + " = " + role + " with a new password";
@@ -173,7 +207,41 @@ final class UserCalls {
                     name, password, responder(request, name, "new password of " + name));
         } else {
             throw new BadRequestException(
-                    "body", "the request has no field to change", "role, password, namespaces");
+                    "body",
+                    "the request has no field to change",
+                    "role, password, namespaces, home");
+        }
+    }
+
+    private void updateWithHome(
+            AdminRequest request,
+            UserInfo existing,
+            @Nullable Role requestedRole,
+            @Nullable String password,
+            @Nullable List<String> requestedNamespaces,
+            String home)
+            throws BadRequestException {
+        String name = existing.name();
+        Role role = Objects.requireNonNullElse(requestedRole, existing.role());
+        List<String> namespaces =
+                Objects.requireNonNullElse(
+                        requestedNamespaces,
+                        role == Role.ADMIN ? List.of() : existing.namespaces());
+        requireRightsInHome(home, namespaces);
+        if (requestedRole == null && password == null && requestedNamespaces == null) {
+            access.changeHome(
+                    name, home, responder(request, name, "user " + name + homeSuffix(home)));
+        } else {
+            String description =
+                    "user "
+                            + name
+                            + " = "
+                            + role
+                            + namespaceSuffix(namespaces)
+                            + homeSuffix(home)
+                            + (password == null ? "" : " and a new password");
+            access.putUser(
+                    name, role, namespaces, home, password, responder(request, name, description));
         }
     }
 

@@ -39,7 +39,7 @@ final class UserChangeResponses {
                     request.respondError(
                             switch (rejected.reason()) {
                                 case INVALID -> 400;
-                                case LAST_ADMIN -> 409;
+                                case LAST_ADMIN, IN_USE -> 409;
                                 case LIMIT -> 413;
                                 case UNAVAILABLE -> 503;
                             },

@@ -2,7 +2,6 @@ package io.mainstay.head.http.registry;
 
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.Principal;
-import io.mainstay.access.api.ResourceType;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
@@ -57,19 +56,19 @@ final class RegistryCalls {
                 new AdminRoute(
                         HttpMethod.GET,
                         ROOT + "/services",
-                        AdminPermission.inRequestedNamespace(Action.MONITOR, ResourceType.SERVICE),
+                        AdminPermission.onService(Action.MONITOR),
                         ResponseType.pageOf(ServiceJson.class),
                         this::listServices),
                 new AdminRoute(
                         HttpMethod.GET,
                         ROOT + "/services/{service}",
-                        AdminPermission.inRequestedNamespace(Action.MONITOR, ResourceType.SERVICE),
+                        AdminPermission.onService(Action.MONITOR),
                         ResponseType.pageOf(InstanceJson.class),
                         this::showService),
                 new AdminRoute(
                         HttpMethod.GET,
                         ROOT + "/events",
-                        AdminPermission.inRequestedNamespace(Action.MONITOR, ResourceType.SERVICE),
+                        AdminPermission.onService(Action.MONITOR),
                         ResponseType.OTHER,
                         this::streamEvents),
                 new AdminRoute(
@@ -87,56 +86,58 @@ final class RegistryCalls {
                 new AdminRoute(
                         HttpMethod.GET,
                         INSTANCE,
-                        AdminPermission.inRequestedNamespace(Action.MONITOR, ResourceType.SERVICE),
+                        AdminPermission.onService(Action.MONITOR),
                         ResponseType.of(InstanceDetailsJson.class),
                         this::show),
                 new AdminRoute(
                         HttpMethod.PUT,
                         INSTANCE,
-                        AdminPermission.inRequestedNamespace(Action.OPERATE, ResourceType.SERVICE),
+                        AdminPermission.onService(Action.OPERATE),
                         ResponseType.of(ChangedJson.class),
                         this::register),
                 new AdminRoute(
                         HttpMethod.DELETE,
                         INSTANCE,
-                        AdminPermission.inRequestedNamespace(Action.OPERATE, ResourceType.SERVICE),
+                        AdminPermission.onService(Action.OPERATE),
                         ResponseType.of(ChangedJson.class),
                         this::cancel),
                 new AdminRoute(
                         HttpMethod.PUT,
                         INSTANCE + "/status",
-                        AdminPermission.inRequestedNamespace(Action.OPERATE, ResourceType.SERVICE),
+                        AdminPermission.onService(Action.OPERATE),
                         ResponseType.of(ChangedJson.class),
                         this::override),
                 new AdminRoute(
                         HttpMethod.DELETE,
                         INSTANCE + "/status",
-                        AdminPermission.inRequestedNamespace(Action.OPERATE, ResourceType.SERVICE),
+                        AdminPermission.onService(Action.OPERATE),
                         ResponseType.of(ChangedJson.class),
                         this::clearOverride),
                 new AdminRoute(
                         HttpMethod.PUT,
                         INSTANCE + "/weight",
-                        AdminPermission.inRequestedNamespace(Action.OPERATE, ResourceType.SERVICE),
+                        AdminPermission.onService(Action.OPERATE),
                         ResponseType.of(ChangedJson.class),
                         this::setWeight),
                 new AdminRoute(
                         HttpMethod.DELETE,
                         INSTANCE + "/weight",
-                        AdminPermission.inRequestedNamespace(Action.OPERATE, ResourceType.SERVICE),
+                        AdminPermission.onService(Action.OPERATE),
                         ResponseType.of(ChangedJson.class),
                         this::clearWeight),
                 new AdminRoute(
                         HttpMethod.POST,
                         ROOT + "/protection/release",
-                        AdminPermission.inRequestedNamespace(Action.OPERATE, ResourceType.SERVICE),
+                        AdminPermission.onService(Action.OPERATE),
                         ResponseType.of(ChangedJson.class),
                         this::releaseProtection));
     }
 
     private static InstanceKey key(AdminRequest request) throws BadRequestException {
         return new InstanceKey(
-                request.namespace(), normalizeService(request.pathParam(0)), request.pathParam(1));
+                request.registryNamespace(),
+                normalizeService(request.pathParam(0)),
+                request.pathParam(1));
     }
 
     /// Service names are stored in upper case, as in Eureka, but operators can type them in any
@@ -162,7 +163,7 @@ final class RegistryCalls {
 
     private void listServices(AdminRequest request) throws BadRequestException {
         List<ServiceJson> items =
-                registry.view(request.namespace()).services().values().stream()
+                registry.view(request.registryNamespace()).services().values().stream()
                         .map(ServiceJson::of)
                         .toList();
         ListPager.of(ServiceJson.class, ServiceJson::service).respond(request, items);
@@ -170,13 +171,13 @@ final class RegistryCalls {
 
     private void showService(AdminRequest request) throws BadRequestException {
         String name = normalizeService(request.pathParam(0));
-        ServiceInstancesView service = registry.view(request.namespace()).service(name);
+        ServiceInstancesView service = registry.view(request.registryNamespace()).service(name);
         if (service == null) {
             request.respondError(404, "no-service", "service not found: " + name, "");
             return;
         }
         registry.leases(
-                request.namespace(),
+                request.registryNamespace(),
                 name,
                 request.onLoop(
                         leases -> {
@@ -191,7 +192,7 @@ final class RegistryCalls {
     }
 
     private void streamEvents(AdminRequest request) throws BadRequestException {
-        events.open(request, request.namespace());
+        events.open(request, request.registryNamespace());
     }
 
     private void show(AdminRequest request) throws BadRequestException {
@@ -272,7 +273,7 @@ final class RegistryCalls {
 
     /// Releases eviction protection for one service, or for all services in the namespace.
     private void releaseProtection(AdminRequest request) throws BadRequestException {
-        String namespace = request.namespace();
+        String namespace = request.registryNamespace();
         String requested = normalizeService(request.query("service", ""));
         List<String> services =
                 requested.isEmpty()

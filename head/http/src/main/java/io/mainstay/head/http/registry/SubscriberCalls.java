@@ -1,7 +1,6 @@
 package io.mainstay.head.http.registry;
 
 import io.mainstay.access.api.Action;
-import io.mainstay.access.api.ResourceType;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
@@ -33,7 +32,7 @@ final class SubscriberCalls {
                 new AdminRoute(
                         HttpMethod.GET,
                         "/api/v1/registry/subscribers",
-                        AdminPermission.inRequestedNamespace(Action.MONITOR, ResourceType.SERVICE),
+                        AdminPermission.onService(Action.MONITOR),
                         ResponseType.of(SubscribersJson.class),
                         this::list));
     }
@@ -43,7 +42,7 @@ final class SubscriberCalls {
         int limit = request.query("limit", DEFAULT_LIMIT, MAX_LIMIT);
         PushEngine.SubscriptionListing listed =
                 push.subscriptions(
-                        request.namespace(),
+                        request.registryNamespace(),
                         service,
                         ListPager.needsWholeList(request) ? Integer.MAX_VALUE : limit);
         Page<SubscriberJson> page =

@@ -38,19 +38,20 @@ public record AdminPermission(@Nullable Action action, ResourceResolver resource
         return new AdminPermission(action, request -> Resource.inDefault(type, name(request)));
     }
 
-    /// Acts on the resource that the first path parameter names, in the namespace of the query.
+    /// Acts on the resource that the first path parameter names, in [AdminRequest#namespace].
     public static AdminPermission inRequestedNamespace(Action action, ResourceType type) {
         return new AdminPermission(
+                action, request -> new Resource(type, request.namespace(), name(request)));
+    }
+
+    /// Acts on the service that the first path parameter names, in
+    /// [AdminRequest#registryNamespace].
+    public static AdminPermission onService(Action action) {
+        return new AdminPermission(
                 action,
-                request -> {
-                    String namespace = request.namespace();
-                    // An empty namespace would make the resource global.
-                    if (namespace.isEmpty()) {
-                        throw new BadRequestException(
-                                "namespace", "namespace is empty", "the name of a namespace");
-                    }
-                    return new Resource(type, namespace, name(request));
-                });
+                request ->
+                        new Resource(
+                                ResourceType.SERVICE, request.registryNamespace(), name(request)));
     }
 
     /// Acts on resources that are in no namespace, or whose namespace the handler authorizes.

@@ -1,5 +1,6 @@
 package io.mainstay.head.http.router;
 
+import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.AuditLog;
 import io.mainstay.access.api.Authorizer;
@@ -8,7 +9,6 @@ import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Resource;
 import io.mainstay.head.web.JsonResponses;
 import io.mainstay.head.web.RequestBodyReader;
-import io.mainstay.registry.api.InstanceKey;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
@@ -29,7 +29,8 @@ public record AdminRequest(
         HttpServerRequest http,
         Principal principal,
         List<String> pathParams,
-        ResponseType responseType) {
+        ResponseType responseType,
+        AccessControl access) {
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminRequest.class);
 
@@ -75,9 +76,31 @@ public record AdminRequest(
         return query(name, "false").equals("true");
     }
 
-    /// Returns the `namespace` query parameter, or `default` if it is missing.
+    /// Returns the selected namespace: the `namespace` query parameter, or else the caller's home.
+    /// [AdminPermission#inRequestedNamespace] checks that the caller may use it.
+    ///
+    /// @throws BadRequestException if the namespace does not exist. A caller that is bound to other
+    ///     namespaces does not learn this: it is denied.
     public String namespace() throws BadRequestException {
-        return query("namespace", InstanceKey.DEFAULT_NAMESPACE);
+        String namespace = registryNamespace();
+        if (principal.canAccess(namespace) && !access.hasNamespace(namespace)) {
+            throw new BadRequestException(
+                    "namespace",
+                    "namespace '" + namespace + "' does not exist",
+                    "a namespace that 'mainstay namespace create' or 'mainstay team create' has created");
+        }
+        return namespace;
+    }
+
+    /// Like [#namespace], for the service registry, whose namespaces need not be created.
+    public String registryNamespace() throws BadRequestException {
+        String namespace = query("namespace", principal.home());
+        // An empty namespace would make a resource global.
+        if (namespace.isEmpty()) {
+            throw new BadRequestException(
+                    "namespace", "namespace is empty", "the name of a namespace");
+        }
+        return namespace;
     }
 
     /// Asks the [Authorizer]. Responds with 403 and returns false if the request is denied.

@@ -118,12 +118,12 @@ class UserCallsTest {
                     ann       | {"role":"KING"}                        | role     | [ADMIN, OPERATOR, VIEWER, SERVICE, CLIENT]
                     ann       | {}                                     | role     | [ADMIN, OPERATOR, VIEWER, SERVICE, CLIENT]
                     ann       | {"role":7}                             | role     | a string
-                    ann       | {"role":"VIEWER","passwort":"x"}       | field    | namespaces, password, role
+                    ann       | {"role":"VIEWER","passwort":"x"}       | field    | home, namespaces, password, role
                     ann       | {"role":"VIEWER","role":"ADMIN"}       | json     | an object
                     ann       | ["role"]                               | json     | an object
                     ann       | {"role":                               | json     | an object
                     ann       | {"role":"VIEWER"} {}                   | json     | an object
-                    root      | {}                                     | body     | role, password, namespaces
+                    root      | {}                                     | body     | role, password, namespaces, home
                     ann       | {"role":"VIEWER","password":"short"}   | INVALID  | ''
                     a%3Ab     | {"role":"VIEWER"}                      | INVALID  | ''
                     a%0Ab     | {"role":"VIEWER"}                      | INVALID  | ''
