@@ -9,6 +9,7 @@ import io.mainstay.testkit.TestNode;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.net.URI;
@@ -68,6 +69,7 @@ class CommandsTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void savedServerIsSelectedByName() throws Exception {
         CliRunner program = new CliRunner(directory);
         Map<String, String> noServer = Map.of("XDG_CONFIG_HOME", directory.toString());

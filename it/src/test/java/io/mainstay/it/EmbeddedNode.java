@@ -24,6 +24,7 @@ public final class EmbeddedNode extends TestNode {
     private EmbeddedNode(Path home, List<String> settings) throws IOException, ConfigException {
         super(settings);
         List<String> all = new ArrayList<>(portSettings());
+        all.addAll(smallSegmentsIfNew(home.resolve("data")));
         all.addAll(settings);
         Map<String, String> flags = new LinkedHashMap<>();
         for (String setting : all) {

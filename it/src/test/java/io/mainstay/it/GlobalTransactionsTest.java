@@ -263,8 +263,7 @@ class GlobalTransactionsTest {
 
     @Test
     void operatorInspectsAndResolvesAStalledTransaction() throws Exception {
-        CliRunner program = new CliRunner(directory);
-        Map<String, String> env = Map.of("MAINSTAY_SERVER", node.httpUrl());
+        InProcessCli program = new InProcessCli(Map.of("MAINSTAY_SERVER", node.httpUrl()));
         shop.respond("/broken", 500);
         client.saga("stuck")
                 .step(shop.url("/take"), shop.url("/put-back"), "{}")
@@ -281,7 +280,7 @@ class GlobalTransactionsTest {
                 "it in the list",
                 TIMEOUT,
                 () ->
-                        program.run(env, "transaction", "list", "--held-up")
+                        program.run("transaction", "list", "--held-up")
                                 .out()
                                 .matches(
                                         "(?s).*stuck +saga .*responded with HTTP 500: said 500.*"));
@@ -289,18 +288,16 @@ class GlobalTransactionsTest {
                 "its pause",
                 TIMEOUT,
                 () ->
-                        program.run(env, "transaction", "show", "stuck")
+                        program.run("transaction", "show", "stuck")
                                 .out()
                                 .matches("(?s).*(paused.*/broken|/broken.*paused).*"));
-        assertThat(program.run(env, "transaction", "skip", "stuck", "02").exitCode()).isEqualTo(2);
+        assertThat(program.run("transaction", "skip", "stuck", "02").exitCode()).isEqualTo(2);
         // The command is rejected while a retry is in flight.
         Conditions.await(
                 "the branch to be skipped",
                 TIMEOUT,
                 () ->
-                        program.run(
-                                                env,
-                                                "transaction",
+                        program.run("transaction",
                                                 "skip",
                                                 "stuck",
                                                 "02",
@@ -311,9 +308,9 @@ class GlobalTransactionsTest {
         awaitStatus("stuck", "succeeded");
         assertThat(transactionJson("stuck")).contains("\"what\":\"skip 02\"", "by hand");
         assertThat(shop.paths("stuck")).last().isEqualTo("/tell");
-        assertThat(program.run(env, "transaction", "compensate", "stuck", "--reason", "x").err())
+        assertThat(program.run("transaction", "compensate", "stuck", "--reason", "x").err())
                 .contains("stuck has already ended");
-        assertThat(program.run(env, "transaction", "show", "nobody").exitCode()).isEqualTo(5);
+        assertThat(program.run("transaction", "show", "nobody").exitCode()).isEqualTo(5);
     }
 
     @Test

@@ -146,11 +146,10 @@ class LocksTest {
     void aProgramRunsWhileItsLockIsHeld() throws Exception {
         Map<String, String> environment =
                 Map.of("MAINSTAY_SERVER", node.httpUrl(), "XDG_CONFIG_HOME", directory.toString());
-        CliRunner program = new CliRunner(directory);
+        CliRunner process = new CliRunner(directory);
+InProcessCli program = new InProcessCli(Map.of("MAINSTAY_SERVER", node.httpUrl()));
         var ended =
-                program.run(
-                        environment,
-                        "lock",
+                process.run(environment, "lock",
                         "report",
                         "--",
                         "sh",
@@ -159,26 +158,26 @@ class LocksTest {
         assertThat(ended.out()).matches("(?s)token [1-9][0-9]*\\s");
         assertThat(ended.exitCode()).isEqualTo(3);
         assertThat(call("GET", "locks", "").body()).doesNotContain("report");
-        assertThat(program.run(environment, "znode", "set", "/x/y", "v", "--parents").exitCode())
+        assertThat(program.run("znode", "set", "/x/y", "v", "--parents").exitCode())
                 .isZero();
-        assertThat(program.run(environment, "znode", "get", "/x/y").out()).isEqualTo("v\n");
+        assertThat(process.run(environment, "znode", "get", "/x/y").out()).isEqualTo("v\n");
         String zooKeeper = "127.0.0.1:" + node.zooKeeperPort();
-        var imported = program.run(environment, "znode", "import", zooKeeper);
+        var imported = program.run("znode", "import", zooKeeper);
         assertThat(imported.out()).as(imported.err()).contains("copied and verified");
-        assertThat(program.run(environment, "znode", "tree", "/x").out()).contains("  y  1 B");
-        assertThat(program.run(environment, "znode", "delete", "/x", "--all", "--yes").exitCode())
+        assertThat(program.run("znode", "tree", "/x").out()).contains("  y  1 B");
+        assertThat(program.run("znode", "delete", "/x", "--all", "--yes").exitCode())
                 .isZero();
-        assertThat(program.run(environment, "counter", "seats", "3").out()).isEqualTo("3\n");
-        assertThat(program.run(environment, "counter", "seats", "-4", "--least", "0").exitCode())
+        assertThat(program.run("counter", "seats", "3").out()).isEqualTo("3\n");
+        assertThat(program.run("counter", "seats", "-4", "--least", "0").exitCode())
                 .isEqualTo(6);
-        program.run(environment, "filter", "add", "ids", "4711", "4712");
-        assertThat(program.run(environment, "filter", "has", "ids", "4711").exitCode()).isZero();
-        assertThat(program.run(environment, "filter", "has", "ids", "1").exitCode()).isEqualTo(1);
-        program.run(environment, "cache", "set", "pages", "a/b", "text");
-        assertThat(program.run(environment, "cache", "get", "pages", "a/b").out())
+        program.run("filter", "add", "ids", "4711", "4712");
+        assertThat(program.run("filter", "has", "ids", "4711").exitCode()).isZero();
+        assertThat(program.run("filter", "has", "ids", "1").exitCode()).isEqualTo(1);
+        program.run("cache", "set", "pages", "a/b", "text");
+        assertThat(process.run(environment, "cache", "get", "pages", "a/b").out())
                 .isEqualTo("text\n");
-        program.run(environment, "cache", "delete", "pages", "a/b");
-        assertThat(program.run(environment, "cache", "get", "pages", "a/b").exitCode())
+        program.run("cache", "delete", "pages", "a/b");
+        assertThat(program.run("cache", "get", "pages", "a/b").exitCode())
                 .isEqualTo(5);
     }
 

@@ -36,29 +36,26 @@ class TlsTest {
     @ValueSource(strings = {"RSA", "EC"})
     void commandsTrustTheCaTheyAreGivenAndNoOther(String algorithm) throws Exception {
         TestCertificate certificate = TestCertificate.create(directory.resolve("tls"), algorithm);
-        CliRunner program = new CliRunner(directory);
+        InProcessCli program = new InProcessCli(Map.of());
         try (TestNode node = start(certificate)) {
             assertThat(node.httpUrl()).startsWith("https://");
             String ca = certificate.certificate().toString();
             CliRunner.Result trusted =
-                    program.run(Map.of(), "status", "--server", node.httpUrl(), "--ca", ca);
+                    program.run("status", "--server", node.httpUrl(), "--ca", ca);
             assertThat(trusted.exitCode()).as(trusted.err()).isZero();
             assertThat(
-                            program.run(
-                                            Map.of("MAINSTAY_CA", ca),
+                            new CliRunner(directory).run(Map.of("MAINSTAY_CA", ca),
                                             "status",
                                             "--server",
                                             node.httpUrl())
                                     .exitCode())
                     .isZero();
             CliRunner.Result untrusted =
-                    program.run(Map.of(), "status", "--server", node.httpUrl());
+                    program.run("status", "--server", node.httpUrl());
             assertThat(untrusted.exitCode()).isEqualTo(3);
             assertThat(untrusted.err()).contains("is not trusted").contains("--ca");
             CliRunner.Result plain =
-                    program.run(
-                            Map.of(),
-                            "status",
+                    program.run("status",
                             "--server",
                             node.httpUrl().replace("https", "http"));
             assertThat(plain.exitCode()).isEqualTo(3);

@@ -80,7 +80,11 @@ public final class NodeProcess extends TestNode {
         List<String> flags = new ArrayList<>(AotStartCache.flags());
         flags.add(C1_ONLY_FLAG);
         flags.addAll(extraFlags);
-        return start(java, flags, JavaProcess.sameClasspath(), home, settings);
+        List<String> all = new ArrayList<>(List.of(settings));
+        if (all.stream().noneMatch(setting -> setting.startsWith("journal.segment-bytes="))) {
+            all.addAll(smallSegmentsIfNew(home.resolve("data")));
+        }
+        return new NodeProcess(java, flags, JavaProcess.sameClasspath(), home, all);
     }
 
     /// Starts a node with the given class path and waits until it is ready.

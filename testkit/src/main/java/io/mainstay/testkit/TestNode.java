@@ -1,6 +1,8 @@
 package io.mainstay.testkit;
 
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,6 +54,12 @@ public abstract class TestNode implements AutoCloseable {
         settings.add("rabbitmq-metrics.port=0");
         settings.add("zookeeper-tls.port=0");
         return settings;
+    }
+
+    /// Returns the setting for the smallest journal segments if `data` is a new directory. A node
+    /// zero-fills three segments at its first start, and later starts keep their size.
+    protected static List<String> smallSegmentsIfNew(Path data) {
+        return Files.exists(data) ? List.of() : List.of("journal.segment-bytes=16MiB");
     }
 
     /// Records the ports that the started node has opened.

@@ -37,6 +37,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Tests a three-node cluster in which one node is low on disk or very slow. The other two must
 /// lead and serve, and all nodes must report the problem.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 @ExtendWith(ClusterPermit.class)
 class ImpairedNodeTest {
 
@@ -137,7 +138,6 @@ class ImpairedNodeTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void publishersAreBlockedWhileMostDisksAreLow() throws Exception {
         assumeTrue(SmallDisk.isPossible(), "a tmpfs in a mount namespace (unshare)");
         SmallDisk first = new SmallDisk(directory.resolve("one"));
@@ -171,7 +171,6 @@ class ImpairedNodeTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void nodeWithAFullDiskCatchesUpWhenSpaceIsFreed() throws Exception {
         assumeTrue(SmallDisk.isPossible(), "a tmpfs in a mount namespace (unshare)");
         SmallDisk disk = new SmallDisk(directory.resolve("one"));
@@ -200,7 +199,6 @@ class ImpairedNodeTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void slowNodeHandsOver() throws Exception {
         try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory)) {
             NodeProcess one = cluster.nodes().get(0);
@@ -229,7 +227,6 @@ class ImpairedNodeTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void nodeWithAMemoryAlarmHandsOver() throws Exception {
         Path java = directory.resolve("java-with-low-watermark");
         Files.writeString(

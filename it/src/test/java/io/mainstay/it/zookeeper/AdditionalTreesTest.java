@@ -1,4 +1,5 @@
 package io.mainstay.it.zookeeper;
+import io.mainstay.it.InProcessCli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -47,10 +48,10 @@ class AdditionalTreesTest {
                             node.httpUrl(),
                             "MAINSTAY_CA",
                             certificate.certificate().toString());
-            CliRunner program = new CliRunner(directory);
-            assertThat(program.run(environment, "znode", "tree", "--tree", "2").out())
+            InProcessCli program = new InProcessCli(environment);
+            assertThat(program.run("znode", "tree", "--tree", "2").out())
                     .contains("  apart  1 B");
-            assertThat(program.run(environment, "znode", "tree").out()).doesNotContain("apart");
+            assertThat(program.run("znode", "tree").out()).doesNotContain("apart");
         }
     }
 

@@ -1,4 +1,5 @@
 package io.mainstay.it.zookeeper;
+import io.mainstay.it.InProcessCli;
 
 import static io.mainstay.it.zookeeper.ZooKeeperClients.DEADLINE;
 import static io.mainstay.it.zookeeper.ZooKeeperClients.connect;
@@ -128,14 +129,7 @@ class ZnodeImportTest {
                                 Stream.of("znode", "import", "--timeout=60"),
                                 Arrays.stream(arguments))
                         .toArray(String[]::new);
-        return new CliRunner(home)
-                .run(
-                        Map.of(
-                                "MAINSTAY_SERVER",
-                                node.httpUrl(),
-                                "XDG_CONFIG_HOME",
-                                home.toString()),
-                        all);
+        return new InProcessCli(Map.of("MAINSTAY_SERVER", node.httpUrl())).run(all);
     }
 
     private static void imports(String... arguments) throws Exception {

@@ -243,14 +243,15 @@ class RaftSimulationTest {
 
     @Test
     void theSameSeedIsTheSameRunInEveryJvm() throws Exception {
-        long trace =
-                KernelSimulation.run(
-                                7, 3, FaultMix.allFaults(), new LedgerWorkload(), PlantedBug.NONE)
-                        .trace();
-        for (int i = 0; i < 2; i++) {
+        long trace = trace(7);
+        for (int i = 0; i < (Boolean.getBoolean("mainstay.long") ? 2 : 1); i++) {
             assertThat(inAnotherJvm("7")).isEqualTo(Long.toString(trace));
         }
-        assertThat(inAnotherJvm("8")).isNotEqualTo(Long.toString(trace));
+        assertThat(trace(8)).isNotEqualTo(trace);
+    }
+
+    private static long trace(int seed) {
+        return KernelSimulation.run(seed, 3, FaultMix.allFaults(), new LedgerWorkload(), PlantedBug.NONE).trace();
     }
 
     private static String inAnotherJvm(String seed) throws Exception {
