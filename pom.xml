@@ -185,6 +185,8 @@
     <!-- Flags for test JVMs. A module can override them. -->
     <!-- Most tests end before C2 pays off. Long runs, and modules with many simulations, turn it on. -->
     <test.jvm.tiers>-XX:TieredStopAtLevel=1</test.jvm.tiers>
+    <!-- Cheap password hashes. The access domain and long runs use the real cost. -->
+    <test.jvm.hashing>-Dmainstay.test.argon2-kib=256</test.jvm.hashing>
     <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=128m -XX:ReservedCodeCacheSize=240m --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</test.jvm.args>
   </properties>
 
@@ -381,7 +383,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.plugin.version}</version>
           <configuration>
-            <argLine>${test.jvm.args} ${test.jvm.tiers} -Dmainstay.patience=4</argLine>
+            <argLine>${test.jvm.args} ${test.jvm.tiers} ${test.jvm.hashing} -Dmainstay.patience=4</argLine>
             <forkCount>${test.forks}</forkCount>
             <!-- With two JVMs the order matters: the slowest classes must not run last. -->
             <runOrder>reversealphabetical</runOrder>
@@ -446,6 +448,7 @@
       <activation><property><name>mainstay.long</name><value>true</value></property></activation>
       <properties>
         <test.jvm.tiers>-XX:+TieredCompilation</test.jvm.tiers>
+        <test.jvm.hashing/>
       </properties>
       <modules>
         <module>it/fixtures/kafka-peer</module>

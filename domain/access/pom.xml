@@ -11,6 +11,10 @@
   </parent>
   <artifactId>mainstay-access</artifactId>
   <name>Mainstay: access</name>
+  <properties>
+    <!-- These tests hash passwords at the real cost. -->
+    <test.jvm.hashing/>
+  </properties>
   <dependencies>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-common</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-platform</artifactId></dependency>

@@ -11,10 +11,6 @@
   </parent>
   <artifactId>mainstay-head-http</artifactId>
   <name>Mainstay: HTTP head</name>
-  <properties>
-    <!-- Password hashing dominates these tests, and is slow without C2. -->
-    <test.jvm.tiers>-XX:+TieredCompilation</test.jvm.tiers>
-  </properties>
   <dependencies>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-common</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-platform</artifactId></dependency>

@@ -297,12 +297,7 @@ class GlobalTransactionsTest {
                 "the branch to be skipped",
                 TIMEOUT,
                 () ->
-                        program.run("transaction",
-                                                "skip",
-                                                "stuck",
-                                                "02",
-                                                "--reason",
-                                                "by hand")
+                        program.run("transaction", "skip", "stuck", "02", "--reason", "by hand")
                                         .exitCode()
                                 == 0);
         awaitStatus("stuck", "succeeded");

@@ -147,9 +147,11 @@ class LocksTest {
         Map<String, String> environment =
                 Map.of("MAINSTAY_SERVER", node.httpUrl(), "XDG_CONFIG_HOME", directory.toString());
         CliRunner process = new CliRunner(directory);
-InProcessCli program = new InProcessCli(Map.of("MAINSTAY_SERVER", node.httpUrl()));
+        InProcessCli program = new InProcessCli(Map.of("MAINSTAY_SERVER", node.httpUrl()));
         var ended =
-                process.run(environment, "lock",
+                process.run(
+                        environment,
+                        "lock",
                         "report",
                         "--",
                         "sh",
@@ -158,18 +160,15 @@ InProcessCli program = new InProcessCli(Map.of("MAINSTAY_SERVER", node.httpUrl()
         assertThat(ended.out()).matches("(?s)token [1-9][0-9]*\\s");
         assertThat(ended.exitCode()).isEqualTo(3);
         assertThat(call("GET", "locks", "").body()).doesNotContain("report");
-        assertThat(program.run("znode", "set", "/x/y", "v", "--parents").exitCode())
-                .isZero();
+        assertThat(program.run("znode", "set", "/x/y", "v", "--parents").exitCode()).isZero();
         assertThat(process.run(environment, "znode", "get", "/x/y").out()).isEqualTo("v\n");
         String zooKeeper = "127.0.0.1:" + node.zooKeeperPort();
         var imported = program.run("znode", "import", zooKeeper);
         assertThat(imported.out()).as(imported.err()).contains("copied and verified");
         assertThat(program.run("znode", "tree", "/x").out()).contains("  y  1 B");
-        assertThat(program.run("znode", "delete", "/x", "--all", "--yes").exitCode())
-                .isZero();
+        assertThat(program.run("znode", "delete", "/x", "--all", "--yes").exitCode()).isZero();
         assertThat(program.run("counter", "seats", "3").out()).isEqualTo("3\n");
-        assertThat(program.run("counter", "seats", "-4", "--least", "0").exitCode())
-                .isEqualTo(6);
+        assertThat(program.run("counter", "seats", "-4", "--least", "0").exitCode()).isEqualTo(6);
         program.run("filter", "add", "ids", "4711", "4712");
         assertThat(program.run("filter", "has", "ids", "4711").exitCode()).isZero();
         assertThat(program.run("filter", "has", "ids", "1").exitCode()).isEqualTo(1);
@@ -177,8 +176,7 @@ InProcessCli program = new InProcessCli(Map.of("MAINSTAY_SERVER", node.httpUrl()
         assertThat(process.run(environment, "cache", "get", "pages", "a/b").out())
                 .isEqualTo("text\n");
         program.run("cache", "delete", "pages", "a/b");
-        assertThat(program.run("cache", "get", "pages", "a/b").exitCode())
-                .isEqualTo(5);
+        assertThat(program.run("cache", "get", "pages", "a/b").exitCode()).isEqualTo(5);
     }
 
     @Test

@@ -44,20 +44,19 @@ class TlsTest {
                     program.run("status", "--server", node.httpUrl(), "--ca", ca);
             assertThat(trusted.exitCode()).as(trusted.err()).isZero();
             assertThat(
-                            new CliRunner(directory).run(Map.of("MAINSTAY_CA", ca),
+                            new CliRunner(directory)
+                                    .run(
+                                            Map.of("MAINSTAY_CA", ca),
                                             "status",
                                             "--server",
                                             node.httpUrl())
                                     .exitCode())
                     .isZero();
-            CliRunner.Result untrusted =
-                    program.run("status", "--server", node.httpUrl());
+            CliRunner.Result untrusted = program.run("status", "--server", node.httpUrl());
             assertThat(untrusted.exitCode()).isEqualTo(3);
             assertThat(untrusted.err()).contains("is not trusted").contains("--ca");
             CliRunner.Result plain =
-                    program.run("status",
-                            "--server",
-                            node.httpUrl().replace("https", "http"));
+                    program.run("status", "--server", node.httpUrl().replace("https", "http"));
             assertThat(plain.exitCode()).isEqualTo(3);
             assertThat(plain.err()).contains("requires TLS", "--server " + node.httpUrl());
         }

@@ -19,6 +19,7 @@ public final class NodeProcess extends TestNode {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(120);
     private static final Pattern UNKNOWN_SETTING =
             Pattern.compile("there is no setting ([\\w.-]+\\w)");
+    private static final String HASH_COST = "mainstay.test.argon2-kib";
     static final String MAIN = "io.mainstay.server.Main";
 
     /// Halves the CPU time of a start, for short-lived nodes.
@@ -79,6 +80,9 @@ public final class NodeProcess extends TestNode {
             Path java, List<String> extraFlags, Path home, String... settings) {
         List<String> flags = new ArrayList<>(AotStartCache.flags());
         flags.add(C1_ONLY_FLAG);
+        if (System.getProperty(HASH_COST) != null) {
+            flags.add("-D" + HASH_COST + "=" + System.getProperty(HASH_COST));
+        }
         flags.addAll(extraFlags);
         List<String> all = new ArrayList<>(List.of(settings));
         if (all.stream().noneMatch(setting -> setting.startsWith("journal.segment-bytes="))) {

@@ -1,10 +1,9 @@
 package io.mainstay.it.zookeeper;
-import io.mainstay.it.InProcessCli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.it.CliRunner;
 import io.mainstay.it.EmbeddedNode;
+import io.mainstay.it.InProcessCli;
 import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestCertificate;
 import io.mainstay.testkit.TestNode;
@@ -49,8 +48,7 @@ class AdditionalTreesTest {
                             "MAINSTAY_CA",
                             certificate.certificate().toString());
             InProcessCli program = new InProcessCli(environment);
-            assertThat(program.run("znode", "tree", "--tree", "2").out())
-                    .contains("  apart  1 B");
+            assertThat(program.run("znode", "tree", "--tree", "2").out()).contains("  apart  1 B");
             assertThat(program.run("znode", "tree").out()).doesNotContain("apart");
         }
     }

@@ -1,5 +1,4 @@
 package io.mainstay.it.zookeeper;
-import io.mainstay.it.InProcessCli;
 
 import static io.mainstay.it.zookeeper.ZooKeeperClients.DEADLINE;
 import static io.mainstay.it.zookeeper.ZooKeeperClients.connect;
@@ -10,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.it.CliRunner;
 import io.mainstay.it.EmbeddedNode;
+import io.mainstay.it.InProcessCli;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.TestNode;

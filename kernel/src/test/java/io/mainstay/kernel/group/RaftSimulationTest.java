@@ -251,7 +251,9 @@ class RaftSimulationTest {
     }
 
     private static long trace(int seed) {
-        return KernelSimulation.run(seed, 3, FaultMix.allFaults(), new LedgerWorkload(), PlantedBug.NONE).trace();
+        return KernelSimulation.run(
+                        seed, 3, FaultMix.allFaults(), new LedgerWorkload(), PlantedBug.NONE)
+                .trace();
     }
 
     private static String inAnotherJvm(String seed) throws Exception {

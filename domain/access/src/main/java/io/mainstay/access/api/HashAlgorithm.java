@@ -18,9 +18,16 @@ public enum HashAlgorithm {
 
     public static final int SALT_BYTES = 4;
 
+    /// The memory cost of new Argon2id hashes. The system property exists for test JVMs, which run
+    /// without the optimizing compiler and would need 0.3 s for each hash.
+    public static final int ARGON_2_MEMORY_KIB =
+            Integer.getInteger("mainstay.test.argon2-kib", 19 * 1024);
+
     private static final Pattern ARGON_2_FORMAT =
             Pattern.compile(
-                    "\\$argon2id\\$v=19\\$m=19456,t=2,p=1\\$[A-Za-z0-9+/]{22}\\$[A-Za-z0-9+/]{43}");
+                    "\\$argon2id\\$v=19\\$m="
+                            + ARGON_2_MEMORY_KIB
+                            + ",t=2,p=1\\$[A-Za-z0-9+/]{22}\\$[A-Za-z0-9+/]{43}");
 
     private final String externalName;
     private final String digest;

@@ -25,7 +25,7 @@ final class PasswordHasher {
     /// Stored instead of a hash for a user without a password. Matches no password.
     static final String NONE = "none:";
 
-    private static final int MEMORY_KIB = 19 * 1024;
+    private static final int MEMORY_KIB = HashAlgorithm.ARGON_2_MEMORY_KIB;
     private static final int ROUNDS = 2;
     private static final int LANES = 1;
     private static final int HASH_BYTES = 32;
