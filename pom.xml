@@ -96,6 +96,25 @@
     <errorprone.version>2.50.0</errorprone.version>
     <!-- Warnings do not fail the build, and they slow down the compiler. Set this property to an empty value to see them. -->
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
+    <!-- Checks for what the code does not use: Android, dependency injection, AutoValue, Flogger, Joda, JUnit 3 and 4,
+         Mockito, Truth, Guava and Error Prone's annotations. They would cost a sixth of Error Prone's time. -->
+    <errorprone.unused>
+      -Xep:AndroidInjectionBeforeSuper:OFF -Xep:BundleDeserializationCast:OFF -Xep:IsLoggableTagLength:OFF -Xep:MislabeledAndroidString:OFF
+      -Xep:ParcelableCreator:OFF -Xep:RectIntersectReturnValueIgnored:OFF -Xep:GuiceAssistedInjectScoping:OFF -Xep:GuiceAssistedParameters:OFF
+      -Xep:GuiceInjectOnFinalField:OFF -Xep:InjectOnMemberAndConstructor:OFF -Xep:JavaxInjectOnAbstractMethod:OFF -Xep:MisplacedScopeAnnotations:OFF
+      -Xep:MoreThanOneInjectableConstructor:OFF -Xep:InjectMoreThanOneScopeAnnotationOnClass:OFF -Xep:OverlappingQualifierAndScopeAnnotation:OFF
+      -Xep:OverridesJavaxInjectableMethod:OFF -Xep:ProvidesMethodOutsideOfModule:OFF -Xep:DaggerProvidesNull:OFF
+      -Xep:AutoValueBuilderDefaultsInConstructor:OFF -Xep:AutoValueConstructorOrderChecker:OFF -Xep:FloggerFormatString:OFF -Xep:FloggerLogString:OFF
+      -Xep:FloggerLogVarargs:OFF -Xep:FloggerSplitLogStatement:OFF -Xep:JodaToSelf:OFF -Xep:JUnit3TestNotRun:OFF
+      -Xep:JUnit4ClassAnnotationNonStatic:OFF -Xep:JUnit4SetUpNotRun:OFF -Xep:JUnit4TearDownNotRun:OFF -Xep:JUnit4TestNotRun:OFF
+      -Xep:JUnit4TestsNotRunWithinEnclosed:OFF -Xep:JUnitParameterMethodNotFound:OFF -Xep:ParametersButNotParameterized:OFF
+      -Xep:TestParametersNotInitialized:OFF -Xep:TheoryButNoTheories:OFF -Xep:MockitoUsage:OFF -Xep:DoNotMock:OFF -Xep:ProtoTruthMixedDescriptors:OFF
+      -Xep:ShouldHaveEvenArgs:OFF -Xep:MissingTestCall:OFF -Xep:AsyncCallableReturnsNull:OFF -Xep:AsyncFunctionReturnsNull:OFF
+      -Xep:CheckNotNullMultipleTimes:OFF -Xep:FuturesGetCheckedIllegalExceptionType:OFF -Xep:LenientFormatStringValidation:OFF
+      -Xep:PreconditionsInvalidPlaceholder:OFF -Xep:ThrowIfUncheckedKnownChecked:OFF -Xep:PrivateSecurityContractProtoAccess:OFF
+      -Xep:CompileTimeConstant:OFF -Xep:ForOverride:OFF -Xep:Immutable:OFF -Xep:RestrictedApi:OFF -Xep:GuardedBy:OFF -Xep:IncompatibleArgumentType:OFF
+      -Xep:FormatStringAnnotation:OFF
+    </errorprone.unused>
     <google-java-format.version>1.36.0</google-java-format.version>
     <grpc.version>1.85.0</grpc.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -481,7 +500,7 @@
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-.* ${errorprone.warnings} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -Xep:StatementSwitchToExpressionSwitch:OFF</arg>
+                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-.* ${errorprone.unused} ${errorprone.warnings} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=false -Xep:StatementSwitchToExpressionSwitch:OFF</arg>
                   </compilerArgs>
                   <annotationProcessorPaths combine.children="append">
                     <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
@@ -498,7 +517,7 @@
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-.* -XepDisableAllWarnings -Xep:MissingFail:ERROR -Xep:AssertionFailureIgnored:ERROR</arg>
+                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-.* ${errorprone.unused} -XepDisableAllWarnings -Xep:MissingFail:ERROR -Xep:AssertionFailureIgnored:ERROR</arg>
                   </compilerArgs>
                   <annotationProcessorPaths combine.children="append">
                     <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
