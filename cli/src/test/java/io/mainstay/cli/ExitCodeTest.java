@@ -150,16 +150,16 @@ class ExitCodeTest {
             textBlock =
                     """
                     status                               | GET /api/v1/overview
-                    registry services                    | GET /api/v1/registry/services?namespace=default
+                    registry services                    | GET /api/v1/registry/services?
                     registry instances A/B -n prod       | GET /api/v1/registry/services/A%2FB?namespace=prod
-                    registry show A a:1                  | GET /api/v1/registry/instances/A/a%3A1?namespace=default
-                    registry cancel A a:1 --yes          | DELETE /api/v1/registry/instances/A/a%3A1?namespace=default
-                    registry status A a:1 out_of_service | PUT /api/v1/registry/instances/A/a%3A1/status?namespace=default&value=OUT_OF_SERVICE
-                    registry status A a:1 clear          | DELETE /api/v1/registry/instances/A/a%3A1/status?namespace=default
+                    registry show A a:1                  | GET /api/v1/registry/instances/A/a%3A1?
+                    registry cancel A a:1 --yes          | DELETE /api/v1/registry/instances/A/a%3A1?
+                    registry status A a:1 out_of_service | PUT /api/v1/registry/instances/A/a%3A1/status?&value=OUT_OF_SERVICE
+                    registry status A a:1 clear          | DELETE /api/v1/registry/instances/A/a%3A1/status?
                     registry protect                     | GET /api/v1/registry/protection
                     registry protect off --yes           | PUT /api/v1/registry/protection?enabled=false
-                    registry register A a:1 --host h --port 80 | PUT /api/v1/registry/instances/A/a%3A1?namespace=default {"host":"h","port":80,"leaseDurationMs":86400000}
-                    registry register A a --host h --ip i --secure-port 1 --zone z --weight 5 --metadata k=v --lease 9 | PUT /api/v1/registry/instances/A/a?namespace=default {"host":"h","ip":"i","securePort":1,"zone":"z","weight":5,"metadata":{"k":"v"},"leaseDurationMs":9000}
+                    registry register A a:1 --host h --port 80 | PUT /api/v1/registry/instances/A/a%3A1? {"host":"h","port":80,"leaseDurationMs":86400000}
+                    registry register A a --host h --ip i --secure-port 1 --zone z --weight 5 --metadata k=v --lease 9 | PUT /api/v1/registry/instances/A/a? {"host":"h","ip":"i","securePort":1,"zone":"z","weight":5,"metadata":{"k":"v"},"leaseDurationMs":9000}
                     user add ann                         | PUT /api/v1/users/ann {}
                     user add ann --role service          | PUT /api/v1/users/ann {"role":"SERVICE"}
                     user add a --namespace b -n c        | PUT /api/v1/users/a {"namespaces":["b","c"]}

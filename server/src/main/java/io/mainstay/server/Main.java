@@ -13,6 +13,8 @@ import io.mainstay.cli.gateway.RouteCli;
 import io.mainstay.cli.job.JobCli;
 import io.mainstay.cli.log.TopicAndGroupCommands;
 import io.mainstay.cli.messaging.MessagingCommands;
+import io.mainstay.cli.namespace.NamespaceCli;
+import io.mainstay.cli.namespace.TeamCli;
 import io.mainstay.cli.registry.RegistryCli;
 import io.mainstay.cli.server.SavedServerCli;
 import io.mainstay.cli.transactions.TransactionCli;
@@ -107,6 +109,8 @@ public final class Main implements Runnable {
                                 ClusterUpCommand.class,
                                 RecoverCommand.class)
                         .add("access", AccessCli::new)
+                        .add("team", TeamCli::new)
+                        .add("namespace", NamespaceCli::new)
                         .add("route", RouteCli::new)
                         .add("backup", BackupCommand::new)
                         .add("restore", RestoreCommand::new)

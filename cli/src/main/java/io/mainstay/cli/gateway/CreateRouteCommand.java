@@ -3,8 +3,10 @@ package io.mainstay.cli.gateway;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.NamespaceOption;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -58,6 +60,8 @@ final class CreateRouteCommand extends AdminCommand {
             paramLabel = "KEY=VALUE",
             description = "Route metadata, such as response-timeout=5s.")
     private Map<String, String> metadata = new TreeMap<>();
+
+    @Mixin private NamespaceOption namespace = new NamespaceOption();
 
     @Override
     protected int run(AdminClient client) {

@@ -3,8 +3,10 @@ package io.mainstay.cli.gateway;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.NamespaceOption;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -21,6 +23,8 @@ final class DeleteRouteCommand extends AdminCommand {
 
     @Option(names = "--yes", description = "Skips the confirmation prompt.")
     private boolean yes;
+
+    @Mixin private NamespaceOption namespace = new NamespaceOption();
 
     @Override
     protected int run(AdminClient client) {

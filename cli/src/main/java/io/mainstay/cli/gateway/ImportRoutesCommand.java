@@ -5,11 +5,13 @@ import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.NamespaceOption;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -58,6 +60,8 @@ final class ImportRoutesCommand extends AdminCommand {
             split = ",",
             description = "Active Spring profiles; overrides those in the file.")
     private List<String> profiles = new ArrayList<>();
+
+    @Mixin private NamespaceOption namespace = new NamespaceOption();
 
     @Override
     protected int run(AdminClient client) {

@@ -3,11 +3,13 @@ package io.mainstay.cli.gateway;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.NamespaceOption;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 import java.util.LinkedHashMap;
@@ -24,6 +26,8 @@ final class ShowRouteCommand extends AdminCommand {
 
     @Parameters(paramLabel = "ROUTE", description = "Id of the route.")
     private String route = "";
+
+    @Mixin private NamespaceOption namespace = new NamespaceOption();
 
     @Override
     protected int run(AdminClient client) {

@@ -4,11 +4,13 @@ import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.NamespaceOption;
 import io.mainstay.cli.UpdateSupport;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -67,6 +69,8 @@ final class UpdateRouteCommand extends AdminCommand {
             paramLabel = "KEY",
             description = "Removes one metadata entry; may be repeated.")
     private List<String> unset = new ArrayList<>();
+
+    @Mixin private NamespaceOption namespace = new NamespaceOption();
 
     @Override
     protected int run(AdminClient client) {

@@ -3,6 +3,8 @@ package io.mainstay.cli.registry;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Option;
 
 /// Base class for commands on one registry namespace. Provides the `--namespace` option and builds
@@ -12,9 +14,8 @@ abstract class RegistryAdminCommand extends AdminCommand {
     @Option(
             names = {"-n", "--namespace"},
             paramLabel = "NAME",
-            defaultValue = "default",
-            description = "The namespace (default: default).")
-    private String namespace = "default";
+            description = "The namespace (default: your user's home).")
+    private @Nullable String namespace;
 
     @Override
     protected final String scopeQuery() {
@@ -72,6 +73,6 @@ abstract class RegistryAdminCommand extends AdminCommand {
     }
 
     final String namespaceQuery() {
-        return "?namespace=" + AdminClient.encodeSegment(namespace);
+        return namespace == null ? "?" : "?namespace=" + AdminClient.encodeSegment(namespace);
     }
 }

@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
 ///
 /// @param addresses node addresses as `host:port`; the client connects to one and fails over to the
 ///     next
-/// @param namespace the namespace of all registrations and subscriptions
+/// @param namespace the namespace of all registrations and subscriptions; empty for the user's
+///     home namespace
 /// @param clientId identifies this process across reconnects
 /// @param description a label for operators, such as "orders 2.3 on host-17"
 /// @param beat the heartbeat interval
@@ -67,7 +68,7 @@ public record ClientOptions(
     /// Builds [ClientOptions]. Options that are not set have the protocol's defaults.
     public static final class Builder {
         private List<String> addresses = List.of("localhost:8701");
-        private String namespace = "default";
+        private String namespace = "";
         private String clientId = UUID.randomUUID().toString();
         private String description = "";
         private Credentials credentials = Credentials.NONE;

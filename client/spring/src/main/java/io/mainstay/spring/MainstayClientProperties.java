@@ -18,8 +18,8 @@ public class MainstayClientProperties {
     /// Node addresses, as host:port. The client connects to one and fails over to the next.
     private List<String> addresses = List.of("localhost:8701");
 
-    /// Namespace of all registrations and lookups.
-    private String namespace = "default";
+    /// Namespace of all registrations and lookups. If empty, the user's home namespace.
+    private String namespace = "";
 
     /// User name. Requires a password.
     private @Nullable String username;

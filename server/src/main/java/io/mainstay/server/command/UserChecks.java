@@ -1,11 +1,13 @@
 package io.mainstay.server.command;
 
+import io.mainstay.head.base.UserWarningFile;
 import io.mainstay.head.rabbitmq.LegacyManagementUsers;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The checks of `doctor` for users, as of the last time that the node ran.
 final class UserChecks {
@@ -14,9 +16,17 @@ final class UserChecks {
 
     /// Returns no finding unless there is a problem, because a node that has not run reports none.
     static List<DoctorFinding> checkAll(Path dataDir) {
-        Path file = dataDir.resolve(LegacyManagementUsers.FILE);
+        return Stream.concat(
+                        check(dataDir, "management-users", LegacyManagementUsers.WARNING),
+                        check(dataDir, "home-namespaces", UserWarningFile.NO_RIGHTS_IN_HOME))
+                .toList();
+    }
+
+    private static Stream<DoctorFinding> check(
+            Path dataDir, String name, UserWarningFile.Warning warning) {
+        Path file = dataDir.resolve(warning.file());
         if (!Files.exists(file)) {
-            return List.of();
+            return Stream.empty();
         }
         String names;
         try {
@@ -24,11 +34,6 @@ final class UserChecks {
         } catch (IOException e) {
             names = "see " + file;
         }
-        return List.of(
-                DoctorFinding.warn(
-                        "management-users",
-                        "users imported from RabbitMQ are VIEWERs, and can read outside their virtual hosts: "
-                                + names,
-                        LegacyManagementUsers.FIX));
+        return Stream.of(DoctorFinding.warn(name, warning.problem() + ": " + names, warning.fix()));
     }
 }

@@ -13,6 +13,7 @@ import io.mainstay.head.base.HeadContext.NodeIdentity;
 import io.mainstay.head.base.NodeBackup;
 import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.base.TlsKeyFiles;
+import io.mainstay.head.base.UserWarningFile;
 import io.mainstay.head.base.jwt.JwksCache;
 import io.mainstay.head.web.GuardedDownloader;
 import io.mainstay.head.web.HttpEventLoops;
@@ -101,6 +102,10 @@ public final class ServerNode implements StartedNode {
             node.parts.add(core);
             AdminUserBootstrap.createIfNeeded(config, services.get(AccessControl.class));
             NetworkExposureCheck.check(config, services.get(AccessControl.class));
+            UserWarningFile.watch(
+                    UserWarningFile.NO_RIGHTS_IN_HOME,
+                    services.get(AccessControl.class),
+                    core.platform());
             progress.step(() -> "opening ports; already open: " + node.addresses().keySet());
             node.startHeads(config, core, tracing);
             core.domains().forEach(Domain::onListening);

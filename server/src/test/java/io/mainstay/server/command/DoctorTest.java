@@ -2,6 +2,7 @@ package io.mainstay.server.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.head.base.UserWarningFile;
 import io.mainstay.head.rabbitmq.LegacyManagementUsers;
 import io.mainstay.server.command.DoctorFinding.Level;
 import io.mainstay.server.config.ConfigLoader;
@@ -76,6 +77,14 @@ class DoctorTest {
         DoctorFinding finding = UserChecks.checkAll(directory).getFirst();
         assertFinding(finding, "management-users", Level.WARN);
         assertThat(finding.cause()).contains("ann, bob");
+    }
+
+    @Test
+    void usersWithoutRightsInTheirHomeAreNamed(@TempDir Path directory) throws Exception {
+        Files.writeString(directory.resolve(UserWarningFile.NO_RIGHTS_IN_HOME.file()), "shop\n");
+        DoctorFinding finding = UserChecks.checkAll(directory).getFirst();
+        assertFinding(finding, "home-namespaces", Level.WARN);
+        assertThat(finding.cause()).endsWith(": shop");
     }
 
     @Test

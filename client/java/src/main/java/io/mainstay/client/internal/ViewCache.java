@@ -150,7 +150,8 @@ final class ViewCache {
     }
 
     private Path file(Path directory, String service, Selector selector) {
-        String name = namespace + "~" + service;
+        // Earlier releases named the home namespace `default`, and their files stay usable.
+        String name = (namespace.isEmpty() ? "default" : namespace) + "~" + service;
         if (!selector.equals(Selector.ALL)) {
             String all =
                     new java.util.TreeSet<>(selector.zones())

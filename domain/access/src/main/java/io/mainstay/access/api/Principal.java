@@ -55,6 +55,11 @@ public record Principal(
         return new Principal(name, role, namespaces, tags, createdMs, newHome);
     }
 
+    /// Returns whether the caller is restricted to some namespaces.
+    public boolean isBound() {
+        return !namespaces.isEmpty();
+    }
+
     /// Returns whether the caller is unbound, or bound to this namespace.
     public boolean canAccess(String namespace) {
         return namespaces.isEmpty() || namespaces.contains(namespace);

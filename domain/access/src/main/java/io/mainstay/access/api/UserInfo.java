@@ -27,6 +27,12 @@ public record UserInfo(
         tokens = List.copyOf(tokens);
     }
 
+    /// Returns whether the user's role can use topics, znodes or transactions, but is bound to other
+    /// namespaces than its home. Its unchanged clients then get errors.
+    public boolean lacksRightsInHome() {
+        return role != Role.CLIENT && !principal().canAccess(home);
+    }
+
     public Principal principal() {
         return new Principal(name, role, namespaces, tags, createdMs, home);
     }

@@ -18,10 +18,22 @@ final class WeightGroups {
 
     private final Map<String, Group> groups = new HashMap<>();
 
+    static String groupOf(Clause clause) throws BadClauseException {
+        return group(arguments(clause));
+    }
+
+    private static ClauseArguments arguments(Clause clause) throws BadClauseException {
+        return ClauseArguments.of(clause, "weight.group", "weight.weight");
+    }
+
+    private static String group(ClauseArguments args) throws BadClauseException {
+        return args.text("weight.group", args.text("group", ""));
+    }
+
     /// Creates a predicate, which is valid only after all routes have been added.
     RoutePredicate of(Clause clause) throws BadClauseException {
-        ClauseArguments args = ClauseArguments.of(clause, "weight.group", "weight.weight");
-        String group = args.text("weight.group", args.text("group", ""));
+        ClauseArguments args = arguments(clause);
+        String group = group(args);
         String weightArgument = args.text("weight.weight") == null ? "weight" : "weight.weight";
         long weight = args.number(weightArgument, -1, 0, 1_000_000_000);
         args.rejectUnknown();

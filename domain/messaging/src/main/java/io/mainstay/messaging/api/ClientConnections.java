@@ -48,6 +48,10 @@ public interface ClientConnections {
         /// Returns immediately, never throws, and may be called from any thread.
         void close(String reason);
 
+        /// Stops the consumers that the user may no longer run. Called after a change of users or
+        /// permissions. Returns immediately, never throws, and may be called from any thread.
+        default void recheckPermissions() {}
+
         /// Closes one channel with the protocol's "closed by an operator" error and `reason`. Does
         /// nothing if the channel is not open.
         void closeChannel(int number, String reason);

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// An immutable snapshot of the topology.
 public interface TopologyView {
@@ -29,6 +30,18 @@ public interface TopologyView {
     /// Whether the user's permission patterns allow the operation. A user without a permission in
     /// the virtual host is denied everything.
     boolean isPermitted(String user, String vhost, Operation operation, String resource);
+
+    /// Returns whether a user may configure, write and read everything in a virtual host. A policy
+    /// can move the messages of any queue, so it needs that much.
+    default boolean hasFullPermissions(String user, String vhost) {
+        PermissionView permission = permission(user, vhost);
+        return permission != null
+                && Stream.of(permission.configure(), permission.write(), permission.read())
+                        .allMatch(pattern -> pattern.matches("\\^?\\.\\*\\$?"))
+                && topicPermissions().stream()
+                        .noneMatch(
+                                topic -> topic.user().equals(user) && topic.vhost().equals(vhost));
+    }
 
     /// Checks topic permissions. They are an additional restriction, and apply only if one is set
     /// for the user, virtual host and exchange.

@@ -31,6 +31,9 @@ final class ClientConnectionTracker implements ClientConnections {
     /// there are.
     private final Map<VhostIncarnation, Integer> countByVhost = new HashMap<>();
 
+    /// The permissions of the last view. Views share them until they change.
+    private Collection<TopologyView.PermissionView> permissions = List.of();
+
     /// The connections of other nodes; `null` on a single node.
     private volatile @Nullable RemoteClientConnections remote;
 
@@ -74,6 +77,10 @@ final class ClientConnectionTracker implements ClientConnections {
                 }
             }
         }
+        if (!permissions.equals(view.permissions())) {
+            byId.values().forEach(tracked -> tracked.connection.recheckPermissions());
+        }
+        permissions = view.permissions();
     }
 
     @Override

@@ -332,6 +332,19 @@ final class AmqpChannel {
         return closed;
     }
 
+    /// Closes the channel with 403 if it has a consumer that the user may no longer run.
+    void recheckConsumers() {
+        // A deleted user's whole connection is closed, with RabbitMQ's message.
+        if (!connection.authorizer().userExists()) {
+            return;
+        }
+        try {
+            consumeHandler.checkPermissions();
+        } catch (AmqpException denied) {
+            connection.fail(this, 0, denied);
+        }
+    }
+
     /// Closes the channel, cancels its consumers and requeues unacked messages.
     ///
     /// @param then runs once the auto-delete queues that lost their last consumer are deleted,

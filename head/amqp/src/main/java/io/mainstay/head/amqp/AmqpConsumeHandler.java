@@ -128,6 +128,15 @@ final class AmqpConsumeHandler {
         consumer.handle(channel.connection().session().consume(queue, spec, consumer));
     }
 
+    /// Repeats the permission checks of `basic.consume` for the running consumers.
+    void checkPermissions() throws AmqpException {
+        AmqpAuthorizer authorizer = channel.connection().authorizer();
+        for (ChannelConsumer consumer : consumers.values()) {
+            authorizer.checkQueue(Operation.READ, consumer.queue().name());
+            authorizer.checkTopicStream(consumer.queue());
+        }
+    }
+
     private void consumeReplies(AmqpMethod.BasicConsume consume, String tag) throws AmqpException {
         if (!consume.noAck()) {
             throw new AmqpException(

@@ -127,6 +127,15 @@ final class ConnectionView implements ClientConnection {
     }
 
     @Override
+    public void recheckPermissions() {
+        try {
+            connection.runOnEventLoop(() -> channels.forEach(AmqpChannel::recheckConsumers));
+        } catch (RejectedExecutionException e) {
+            LOG.debug("Event loop shut down before connection {} was checked", id);
+        }
+    }
+
+    @Override
     public void closeChannel(int number, String reason) {
         connection.runOnEventLoop(
                 () -> {

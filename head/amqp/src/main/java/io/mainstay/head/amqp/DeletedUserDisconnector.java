@@ -10,7 +10,8 @@ import java.util.stream.Collectors;
 
 /// Closes the connections of deleted users, with RabbitMQ's message. The messaging domain knows the
 /// connections but not the users. When a node's first user is created, connections of non-users are
-/// closed too. A password change closes nothing, as in RabbitMQ.
+/// closed too. A password change closes nothing, as in RabbitMQ. The other connections recheck
+/// their consumers, because a role or a binding may have changed.
 final class DeletedUserDisconnector {
 
     private final AccessControl access;
@@ -39,15 +40,20 @@ final class DeletedUserDisconnector {
     private void onUsersChanged() {
         Map<String, Long> before = createdMsByUser;
         createdMsByUser = currentUsers();
-        if (createdMsByUser.isEmpty()
-                || createdMsByUser.entrySet().containsAll(before.entrySet()) && !before.isEmpty()) {
+        if (createdMsByUser.isEmpty()) {
             return;
         }
+        boolean isAnyDeleted =
+                before.isEmpty() || !createdMsByUser.entrySet().containsAll(before.entrySet());
         for (ClientConnection connection : clients.connections()) {
             String user = connection.info().user();
             Long createdMs = createdMsByUser.get(user);
-            if (createdMs == null || !createdMs.equals(before.getOrDefault(user, createdMs))) {
+            if (isAnyDeleted
+                    && (createdMs == null
+                            || !createdMs.equals(before.getOrDefault(user, createdMs)))) {
                 connection.close("user '%s' is deleted".formatted(user));
+            } else {
+                connection.recheckPermissions();
             }
         }
     }

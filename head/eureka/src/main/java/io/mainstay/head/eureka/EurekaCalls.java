@@ -73,7 +73,7 @@ final class EurekaCalls implements Handler<HttpServerRequest> {
         }
         try {
             String path = request.path();
-            EurekaPath parsed = EurekaPath.parse(path == null ? "" : path);
+            EurekaPath parsed = EurekaPath.parse(path == null ? "" : path, principal.home());
             if (parsed.resource() != EurekaPath.Resource.NONE) {
                 request.routed(parsed.resource().route());
             }

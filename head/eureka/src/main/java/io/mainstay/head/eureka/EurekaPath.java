@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Locale;
 
 /// A parsed Eureka request path. `/eureka` and `/eureka/v2` are equivalent, and a trailing `/` is
-/// ignored. The namespace is `default` unless the path starts with `/ns/{namespace}`.
+/// ignored. The namespace is the user's home unless the path starts with `/ns/{namespace}`.
 ///
-/// @param namespace a valid namespace name; `default` if the path has none
+/// @param namespace a valid namespace name
 /// @param resource the kind of resource addressed
 /// @param app the service name in upper case; empty if the resource has none
 /// @param id the instance id, virtual address or batch name; empty if the resource has none
@@ -69,13 +69,14 @@ record EurekaPath(String namespace, Resource resource, String app, String id) {
             new EurekaPath(DEFAULT_NAMESPACE, Resource.BATCH, "", "");
 
     /// @param path the raw path from the request line, without the query
-    static EurekaPath parse(String path) throws InvalidEurekaInputException {
+    /// @param home the namespace of a path that names none
+    static EurekaPath parse(String path, String home) throws InvalidEurekaInputException {
         List<String> segments = segments(path);
         if (segments.isEmpty()) {
             return HOME;
         }
         if (segments.getFirst().equals("eureka")) {
-            return parseResource(DEFAULT_NAMESPACE, segments, 1);
+            return parseResource(home, segments, 1);
         }
         if (segments.size() > 2
                 && segments.getFirst().equals("ns")

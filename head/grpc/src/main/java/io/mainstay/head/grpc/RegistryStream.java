@@ -74,6 +74,10 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
     private final Map<String, PushSubscription> subscriptions = new HashMap<>();
     private @Nullable RegistrySession session;
     private volatile boolean mayRegister;
+
+    /// Whether the Hello named no namespace.
+    private volatile boolean isInHome;
+
     private boolean sameCluster;
     private String userName = "";
     private String clientName = "a client";
@@ -298,7 +302,8 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
     }
 
     private void openSession(Hello hello, Principal principal) throws FrameRejectedException {
-        ValidatedHello validated = ValidatedHello.of(hello);
+        ValidatedHello validated = ValidatedHello.of(hello, principal.home());
+        isInHome = hello.getNamespace().isEmpty();
         String denial = RegistryStreamAuthorizer.findDenial(principal, validated.namespace());
         if (denial != null) {
             throw new FrameRejectedException(Status.PERMISSION_DENIED, denial);
@@ -397,6 +402,11 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
         String denial = RegistryStreamAuthorizer.findDenial(principal, current.namespace());
         if (denial != null) {
             close(Status.PERMISSION_DENIED.withDescription(denial));
+        } else if (isInHome && !principal.home().equals(current.namespace())) {
+            close(
+                    Status.PERMISSION_DENIED.withDescription(
+                            "The home namespace of user '%s' has changed."
+                                    .formatted(principal.displayName())));
         } else if (mayRegister && !mayRegisterNow) {
             close(
                     Status.PERMISSION_DENIED.withDescription(

@@ -2,7 +2,6 @@ package io.mainstay.head.grpc;
 
 import io.grpc.Status;
 import io.mainstay.common.NamespaceName;
-import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.session.RegistrySessionTerms;
 import io.mainstay.registry.v1.Hello;
@@ -15,16 +14,14 @@ record ValidatedHello(
     private static final int MAX_INTERVAL_MS = 3_600_000;
     private static final int MAX_LEASE_MS = 86_400_000;
 
-    static ValidatedHello of(Hello hello) throws FrameRejectedException {
+    /// @param home the namespace of a Hello that names none
+    static ValidatedHello of(Hello hello, String home) throws FrameRejectedException {
         String clientId =
                 requireString("client_id", hello.getClientId(), 1, GrpcLimits.MAX_CLIENT_ID_CHARS);
         String description =
                 requireString(
                         "description", hello.getDescription(), 0, GrpcLimits.MAX_DESCRIPTION_CHARS);
-        String namespace =
-                hello.getNamespace().isEmpty()
-                        ? InstanceKey.DEFAULT_NAMESPACE
-                        : hello.getNamespace();
+        String namespace = hello.getNamespace().isEmpty() ? home : hello.getNamespace();
         if (!NamespaceName.isValid(namespace)) {
             throw new FrameRejectedException(
                     Status.INVALID_ARGUMENT, "A namespace must have " + NamespaceName.RULE + ".");

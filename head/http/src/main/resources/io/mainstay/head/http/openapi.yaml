@@ -28,6 +28,8 @@ tags:
     description: Browser sign-in.
   - name: users
     description: Users, passwords and tokens.
+  - name: namespaces
+    description: Namespaces and their quotas.
   - name: registry
     description: Services and their instances.
   - name: transactions
@@ -644,6 +646,89 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+  /api/v1/namespaces:
+    get:
+      tags: [namespaces]
+      operationId: createdNamespaces
+      summary: Lists `default` and the namespaces that were created, if the caller can access them. Requires the VIEWER or SERVICE role.
+      parameters:
+        - $ref: "#/components/parameters/Page"
+        - $ref: "#/components/parameters/PageSize"
+        - $ref: "#/components/parameters/NamePart"
+        - $ref: "#/components/parameters/Sort"
+        - $ref: "#/components/parameters/Reverse"
+      responses:
+        "200":
+          description: The namespaces, sorted by name.
+          content:
+            application/json:
+              schema:
+                allOf:
+                  - { $ref: "#/components/schemas/Page" }
+                  - { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/NamespaceQuotas" } } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+  /api/v1/namespaces/{namespace}:
+    parameters:
+      - { name: namespace, in: path, required: true, schema: { type: string, maxLength: 64 } }
+    get:
+      tags: [namespaces]
+      operationId: namespace
+      summary: Returns a namespace with its quotas and usage. Requires the VIEWER role.
+      responses:
+        "200":
+          description: Success.
+          content: { application/json: { schema: { $ref: "#/components/schemas/NamespaceQuotas" } } }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+    put:
+      tags: [namespaces]
+      operationId: putNamespace
+      summary: Creates a namespace, or changes its quotas. Omitted quotas are unchanged. Responds with 503 until an upgrade to 0.3.0 is finalized. Requires the ADMIN role.
+      parameters:
+        - $ref: "#/components/parameters/OnlyNew"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                quotas:
+                  type: object
+                  description: The limit of each kind; `null` removes it.
+                  propertyNames: { enum: [topics, partitions, consumer-groups, transactions, jobs, znodes, locks, counters, routes] }
+                  additionalProperties: { type: [integer, "null"], minimum: 0 }
+      responses:
+        "200":
+          description: The change is durable.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Changed" } } }
+        "201":
+          description: Created. The change is durable.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Changed" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "412": { $ref: "#/components/responses/Exists" }
+        "413": { $ref: "#/components/responses/TooMuch" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+    delete:
+      tags: [namespaces]
+      operationId: removeNamespace
+      summary: Deletes a namespace that has no data and is no user's home. Requires the ADMIN role.
+      responses:
+        "200":
+          description: Removed. The change is durable.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Changed" } } }
+        "400": { $ref: "#/components/responses/BadRequest" }
+        "401": { $ref: "#/components/responses/Credentials" }
+        "403": { $ref: "#/components/responses/Forbidden" }
+        "404": { $ref: "#/components/responses/NotFound" }
+        "409": { $ref: "#/components/responses/Conflict" }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/registry/namespaces:
     get:
@@ -2123,6 +2208,7 @@ paths:
       operationId: routes
       summary: Lists the gateway routes in matching order, with per-route and total statistics of this node since its start. `times` is a latency histogram with buckets up to 0.25 ms, 0.5 ms, 1 ms and so on. Requires the VIEWER role.
       parameters:
+        - $ref: "#/components/parameters/RouteNamespace"
         - $ref: "#/components/parameters/Page"
         - $ref: "#/components/parameters/PageSize"
         - { name: name, in: query, description: "A substring of the id, target or predicates.", schema: { type: string } }
@@ -2139,6 +2225,7 @@ paths:
   /api/v1/gateway/routes/{route}:
     parameters:
       - $ref: "#/components/parameters/Route"
+      - $ref: "#/components/parameters/RouteNamespace"
     get:
       tags: [gateway]
       operationId: route
@@ -2185,6 +2272,7 @@ paths:
       operationId: importRoutes
       summary: Replaces the gateway routes with those of a file. If the file has errors, they are reported with line numbers and nothing changes. Requires the OPERATOR role.
       parameters:
+        - $ref: "#/components/parameters/RouteNamespace"
         - { name: file, in: query, description: "The file name, for error messages. A name that ends in `.properties` selects that format instead of YAML.", schema: { type: string, default: routes.yaml } }
         - { name: add, in: query, description: Keeps existing routes that are not in the file., schema: { type: boolean, default: false } }
         - { name: dryRun, in: query, description: Validates the file without changing anything., schema: { type: boolean, default: false } }
@@ -2227,6 +2315,7 @@ paths:
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/gateway/policies/{service}:
     parameters:
+      - $ref: "#/components/parameters/RouteNamespace"
       - { name: service, in: path, required: true, schema: { type: string } }
     get:
       tags: [gateway]
@@ -2268,7 +2357,7 @@ paths:
     post:
       tags: [gateway]
       operationId: restoreRoutes
-      summary: Restores the routes of an earlier revision. Requires the OPERATOR role.
+      summary: Restores the routes of an earlier revision, in all namespaces. Requires the OPERATOR role, without a binding to namespaces.
       parameters:
         - { name: revision, in: path, required: true, schema: { type: integer } }
       responses:
@@ -2980,6 +3069,13 @@ components:
     VhostLimit: { name: limit, in: path, required: true, schema: { enum: [max-connections, max-queues] } }
     UserLimit: { name: limit, in: path, required: true, schema: { enum: [max-connections, max-channels] } }
     VhostName: { name: vhost, in: path, required: true, schema: { type: string } }
+    RouteNamespace:
+      name: namespace
+      in: query
+      description: |
+        Limits the request to the routes of this namespace, and puts new routes into it. Default: the caller's home; if that is
+        `default`, all namespaces that the caller can access.
+      schema: { type: string, maxLength: 64 }
     Route: { name: route, in: path, required: true, schema: { type: string } }
     Exchange: { name: exchange, in: path, required: true, schema: { type: string } }
     Policy: { name: policy, in: path, required: true, schema: { type: string } }
@@ -3631,6 +3727,15 @@ components:
       required: [revision]
       properties:
         revision: { type: integer, description: Raft offset of the change. }
+    NamespaceQuotas:
+      description: A namespace that was created, or `default`.
+      type: object
+      required: [name, quotas]
+      properties:
+        name: { type: string }
+        users: { type: array, items: { type: string }, description: The users whose home it is. Present only for an ADMIN. }
+        quotas: { type: object, additionalProperties: { type: integer }, description: The limits that are set. }
+        usage: { type: object, additionalProperties: { type: integer }, description: The number of resources by kind. Absent in a list. }
     Namespace:
       description: A namespace of the registry.
       type: object
@@ -4228,9 +4333,10 @@ components:
     RouteSummary:
       description: "A gateway route, with this node's stats since its start."
       type: object
-      required: [id, uri, order, predicates, filters, requests, running, clientErrors, serverErrors, retries, medianMs, p99Ms, times]
+      required: [id, namespace, uri, order, predicates, filters, requests, running, clientErrors, serverErrors, retries, medianMs, p99Ms, times]
       properties:
         id: { type: string }
+        namespace: { type: string }
         uri: { type: string }
         order: { type: integer }
         predicates: { type: array, items: { type: string } }

@@ -1,6 +1,7 @@
 package io.mainstay.head.rabbitmq;
 
 import io.mainstay.access.api.AuditLog;
+import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.UserTags;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TopologyView.Operation;
@@ -9,13 +10,44 @@ import java.util.List;
 
 /// The authenticated user of a management API request, with the tags that determine its access. An
 /// administrator has full access, even to virtual hosts where it has no permissions.
-record ManagementUser(String name, List<String> tags) {
+///
+/// @param isBound whether the user is bound to namespaces
+record ManagementUser(String name, List<String> tags, boolean isBound) {
 
     /// The name of the default exchange in permission checks.
     private static final String DEFAULT_EXCHANGE = "amq.default";
 
     ManagementUser {
         tags = List.copyOf(tags);
+    }
+
+    ManagementUser(String name, List<String> tags) {
+        this(name, tags, false);
+    }
+
+    /// A user that is bound to namespaces sees only its own virtual hosts, so it has the tag
+    /// `management` in place of `monitoring`.
+    static ManagementUser of(Principal principal) {
+        return new ManagementUser(
+                principal.name(),
+                UserTags.of(principal.role(), principal.tags()).stream()
+                        .map(
+                                tag ->
+                                        principal.isBound() && tag.equals(UserTags.MONITORING)
+                                                ? UserTags.MANAGEMENT
+                                                : tag)
+                        .distinct()
+                        .toList(),
+                principal.isBound());
+    }
+
+    /// A policy can move any queue's messages, so a bound user needs full permissions to change one.
+    void checkPolicyChange(TopologyView view, String vhost) throws ManagementApiException {
+        if (isBound && !view.hasFullPermissions(name, vhost)) {
+            AuditLog.denied(name, "change of a policy in vhost '" + vhost + "'", "no permission");
+            throw ManagementApiException.notAuthorised(
+                    "User needs '.*' to configure, write and read in order to change policies");
+        }
     }
 
     boolean isAdministrator() {

@@ -1,8 +1,6 @@
 package io.mainstay.head.rabbitmq;
 
 import io.mainstay.access.api.AuditLog;
-import io.mainstay.access.api.Principal;
-import io.mainstay.access.api.UserTags;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.web.HostHeaderCheck;
 import io.mainstay.head.web.HttpAuthGate;
@@ -82,13 +80,9 @@ final class RabbitCalls implements Handler<HttpServerRequest> {
                     .end();
         } else {
             gate.authenticate(
-                    request, principal -> dispatch(request, toManagementUser(principal), segments));
+                    request,
+                    principal -> dispatch(request, ManagementUser.of(principal), segments));
         }
-    }
-
-    private static ManagementUser toManagementUser(Principal principal) {
-        return new ManagementUser(
-                principal.name(), UserTags.of(principal.role(), principal.tags()));
     }
 
     private static void challenge(HttpServerRequest request, int status, String message) {

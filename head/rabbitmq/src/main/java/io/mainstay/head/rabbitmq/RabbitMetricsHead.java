@@ -2,6 +2,7 @@ package io.mainstay.head.rabbitmq;
 
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.Authorizer;
+import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Resource;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.Endpoint;
@@ -62,7 +63,7 @@ public final class RabbitMetricsHead implements Head {
                                     if (Authorizer.authorize(
                                                     principal, Action.MONITOR, Resource.CLUSTER)
                                             .isAllowed()) {
-                                        respond(request, metrics);
+                                        respond(request, metrics, principal);
                                     } else {
                                         HttpResponses.reject(
                                                 request,
@@ -76,10 +77,18 @@ public final class RabbitMetricsHead implements Head {
         return new RabbitMetricsHead(server, web.endpoint(server.port()));
     }
 
-    private static void respond(HttpServerRequest request, RabbitMetrics metrics) {
+    private static void respond(
+            HttpServerRequest request, RabbitMetrics metrics, Principal principal) {
         boolean read = request.method() == HttpMethod.GET || request.method() == HttpMethod.HEAD;
         if (!read) {
             HttpResponses.reject(request, 405, "Only GET is allowed.");
+            return;
+        }
+        if (principal.isBound() && !RabbitMetrics.PATH.equals(request.path())) {
+            HttpResponses.reject(
+                    request,
+                    403,
+                    "A user that is bound to namespaces can read only the totals at /metrics.");
             return;
         }
         String text = metrics.render(String.valueOf(request.path()), request.params());

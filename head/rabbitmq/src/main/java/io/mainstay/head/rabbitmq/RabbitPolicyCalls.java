@@ -79,6 +79,8 @@ final class RabbitPolicyCalls {
     }
 
     private static void put(RabbitRequest request, boolean operator) throws ManagementApiException {
+        request.caller()
+                .checkPolicyChange(request.view(), request.pathParam(ManagementRoute.VHOST));
         request.readBody(
                 BODY_BYTES,
                 body -> {
@@ -121,6 +123,8 @@ final class RabbitPolicyCalls {
 
     private static void delete(RabbitRequest request, boolean operator)
             throws ManagementApiException {
+        request.caller()
+                .checkPolicyChange(request.view(), request.pathParam(ManagementRoute.VHOST));
         PolicyView policy = requirePolicy(request, operator);
         request.changeTopology(
                 new TopologyChange.DeletePolicy(policy.vhost(), policy.name(), operator),

@@ -10,7 +10,7 @@ import io.mainstay.registry.api.ServiceRegistry;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Declares the admin API routes for users, credentials and port access.
+/// Declares the admin API routes for users, credentials, namespaces and port access.
 public final class AccessRoutes {
 
     private AccessRoutes() {}
@@ -27,6 +27,7 @@ public final class AccessRoutes {
                 new UserCalls(access, !context.loopback(), messaging, ports::closedByNewUser)
                         .routes());
         routes.addAll(new CredentialCalls(access).routes());
+        routes.addAll(new NamespaceCalls(access, new NamespaceUsage(context)).routes());
         return routes;
     }
 }

@@ -1,6 +1,7 @@
 package io.mainstay.head.http.cluster;
 
 import io.mainstay.head.base.ClusterAdmin;
+import io.mainstay.head.base.UserWarningFile;
 import io.mainstay.head.base.status.ClusterJson;
 import io.mainstay.head.base.status.DrainedJson;
 import io.mainstay.head.base.status.InvitationJson;
@@ -290,15 +291,43 @@ final class ClusterCalls {
                             request,
                             status -> {
                                 if (dryRun) {
-                                    respond(request, status.finalizeUpgrade(true));
+                                    respond(
+                                            request,
+                                            status.finalizeUpgrade(true)
+                                                    .thenApply(
+                                                            plan ->
+                                                                    withUserWarning(
+                                                                            request, plan)));
                                 } else {
                                     respondAudited(
                                             request,
                                             "finalization of the upgrade",
-                                            () -> status.finalizeUpgrade(false));
+                                            () ->
+                                                    status.finalizeUpgrade(false)
+                                                            .thenApply(
+                                                                    done ->
+                                                                            withUserWarning(
+                                                                                    request,
+                                                                                    done)));
                                 }
                             });
                 });
+    }
+
+    private static UpgradeJson withUserWarning(AdminRequest request, UpgradeJson upgrade) {
+        UserWarningFile.Warning warning = UserWarningFile.NO_RIGHTS_IN_HOME;
+        List<String> users = warning.userNames(request.access());
+        return users.isEmpty()
+                ? upgrade
+                : new UpgradeJson(
+                        upgrade.from(),
+                        upgrade.to(),
+                        "%s\n%s: %s; %s"
+                                .formatted(
+                                        upgrade.sentence(),
+                                        warning.problem(),
+                                        String.join(", ", users),
+                                        warning.fix()));
     }
 
     private void remove(AdminRequest request) throws BadRequestException {

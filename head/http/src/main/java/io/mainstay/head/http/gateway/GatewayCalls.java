@@ -1,6 +1,8 @@
 package io.mainstay.head.http.gateway;
 
 import io.mainstay.access.api.Action;
+import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
 import io.mainstay.gateway.api.Gateway;
 import io.mainstay.gateway.api.Gateway.ChangeInfo;
@@ -13,8 +15,10 @@ import io.mainstay.gateway.filter.LocalRateLimiter;
 import io.mainstay.gateway.http.GatewayRequest;
 import io.mainstay.gateway.plan.GatewayLimits;
 import io.mainstay.gateway.plan.RouteDefinition;
+import io.mainstay.gateway.plan.RoutePlan;
 import io.mainstay.gateway.route.Route;
 import io.mainstay.gateway.route.RouteExplanation;
+import io.mainstay.gateway.route.RouteNamespaces;
 import io.mainstay.gateway.route.Router;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
@@ -34,11 +38,16 @@ import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /// `/api/v1/gateway`: manages the gateway's routes and their versions.
 final class GatewayCalls {
@@ -68,49 +77,49 @@ final class GatewayCalls {
                 route(
                         HttpMethod.GET,
                         ROUTES,
-                        AdminPermission.inDefault(Action.MONITOR, ResourceType.ROUTE),
+                        RouteScope.permission(Action.MONITOR),
                         ResponseType.of(RouteListJson.class),
                         GatewayCalls::list),
                 route(
                         HttpMethod.GET,
                         ROUTE,
-                        AdminPermission.inDefault(Action.MONITOR, ResourceType.ROUTE),
+                        RouteScope.permission(Action.MONITOR),
                         ResponseType.of(RouteDetailsJson.class),
                         GatewayCalls::show),
                 route(
                         HttpMethod.PUT,
                         ROUTE,
-                        AdminPermission.global(Action.OPERATE, ResourceType.ROUTE),
+                        RouteScope.permission(Action.OPERATE),
                         ResponseType.of(ChangedRoutesJson.class),
                         GatewayCalls::put),
                 route(
                         HttpMethod.DELETE,
                         ROUTE,
-                        AdminPermission.global(Action.OPERATE, ResourceType.ROUTE),
+                        RouteScope.permission(Action.OPERATE),
                         ResponseType.of(ChangedRoutesJson.class),
                         GatewayCalls::delete),
                 route(
                         HttpMethod.POST,
                         "/api/v1/gateway/import",
-                        AdminPermission.global(Action.OPERATE, ResourceType.ROUTE),
+                        RouteScope.permission(Action.OPERATE),
                         ResponseType.oneOf(ChangedRoutesJson.class, CheckedRoutesJson.class),
                         GatewayCalls::importFile),
                 route(
                         HttpMethod.POST,
                         "/api/v1/gateway/explain",
-                        AdminPermission.inDefault(Action.MONITOR, ResourceType.ROUTE),
+                        AdminPermission.global(Action.MONITOR, ResourceType.ROUTE),
                         ResponseType.of(RouteExplanationJson.class),
                         this::explain),
                 route(
                         HttpMethod.GET,
                         "/api/v1/gateway/policies/{service}",
-                        AdminPermission.inDefault(Action.MONITOR, ResourceType.ROUTE),
+                        RouteScope.permission(Action.MONITOR),
                         ResponseType.of(CallPolicyJson.class),
                         GatewayCalls::showCallPolicy),
                 route(
                         HttpMethod.GET,
                         VERSIONS,
-                        AdminPermission.inDefault(Action.MONITOR, ResourceType.ROUTE),
+                        AdminPermission.global(Action.MONITOR, ResourceType.ROUTE),
                         ResponseType.pageOf(RouteVersionJson.class),
                         GatewayCalls::listVersions),
                 route(
@@ -168,16 +177,24 @@ final class GatewayCalls {
 
     private static void list(AdminRequest request, Gateway gateway) throws BadRequestException {
         var router = gateway.router();
+        List<Route> routes = routesInScope(request, router);
         Page<RouteSummaryJson> page =
-                paging(RouteRedactor.of(request.principal())).page(request, router.routes());
+                paging(RouteRedactor.of(request.principal())).page(request, routes);
         request.respond(
-                200,
-                new RouteListJson(router.revision(), RouteTotalsJson.of(router.routes()), page));
+                200, new RouteListJson(router.revision(), RouteTotalsJson.of(routes), page));
     }
 
-    private static void show(AdminRequest request, Gateway gateway) {
+    private static List<Route> routesInScope(AdminRequest request, Router router)
+            throws BadRequestException {
+        RouteScope scope = RouteScope.of(request);
+        return router.routes().stream()
+                .filter(route -> scope.includes(route.definition()))
+                .toList();
+    }
+
+    private static void show(AdminRequest request, Gateway gateway) throws BadRequestException {
         String id = request.pathParam(0);
-        gateway.router().routes().stream()
+        routesInScope(request, gateway.router()).stream()
                 .filter(route -> route.id().equals(id))
                 .findFirst()
                 .ifPresentOrElse(
@@ -192,10 +209,11 @@ final class GatewayCalls {
     }
 
     /// Responds with the call policy of the first route that targets the service.
-    private static void showCallPolicy(AdminRequest request, Gateway gateway) {
+    private static void showCallPolicy(AdminRequest request, Gateway gateway)
+            throws BadRequestException {
         String service = request.pathParam(0);
         Router router = gateway.router();
-        router.routes().stream()
+        routesInScope(request, router).stream()
                 .filter(route -> route.uri().scheme().equals("lb"))
                 .filter(route -> route.uri().host().equalsIgnoreCase(service))
                 .findFirst()
@@ -210,46 +228,100 @@ final class GatewayCalls {
         return new ChangeInfo(request.principal().name(), description, digest);
     }
 
-    private static void put(AdminRequest request, Gateway gateway) {
+    private static void put(AdminRequest request, Gateway gateway) throws BadRequestException {
         String id = request.pathParam(0);
+        RouteScope scope = RouteScope.of(request);
+        String description = "route " + id;
         request.readBody(
                 MAX_ROUTE_BYTES,
                 body -> {
-                    RouteDefinition route = GatewayBodyParser.parseRoute(id, body);
-                    if (!RouteNamespaceGuard.authorize(request, route)
-                            || !RouteNamespaceGuard.authorizeExisting(request, gateway, id)) {
-                        return;
-                    }
-                    respond(
+                    RouteDefinition route = scope.adopt(GatewayBodyParser.parseRoute(id, body));
+                    PlanVersion base = gateway.versions().getLast();
+                    ChangeInfo change = change(request, description, "");
+                    offLoop(
                             request,
-                            gateway.put(route, change(request, "route " + id, "")),
-                            "route " + id,
-                            List.of());
+                            () -> {
+                                RoutePlan next = withRoute(base.plan(), route);
+                                RouteNamespaceGuard.checkRoutes(scope, base.plan(), List.of(route));
+                                RouteNamespaceGuard.checkQuotas(
+                                        request.access(), base.plan(), next);
+                                // The checks hold only for the version that they have read.
+                                return scope.isWholePlan()
+                                        ? gateway.put(route, change)
+                                        : gateway.replace(next, base.revision(), change);
+                            },
+                            outcome -> respond(request, outcome, description, List.of()));
                 });
     }
 
-    private static void delete(AdminRequest request, Gateway gateway) {
-        if (!RouteNamespaceGuard.authorizeExisting(request, gateway, request.pathParam(0))) {
+    private static RoutePlan withRoute(RoutePlan plan, RouteDefinition route) {
+        List<RouteDefinition> routes = new ArrayList<>(plan.routes());
+        int index = routes.stream().map(RouteDefinition::id).toList().indexOf(route.id());
+        if (index < 0) {
+            routes.add(route);
+        } else {
+            routes.set(index, route);
+        }
+        return new RoutePlan(plan.defaultFilters(), plan.settings(), routes);
+    }
+
+    /// Runs work on up to 10,000 routes, which is too slow for an event loop. Then calls `done` on
+    /// the loop, or responds with the failure.
+    private static <T> void offLoop(AdminRequest request, Callable<T> work, Consumer<T> done) {
+        Vertx.currentContext()
+                .owner()
+                .executeBlocking(work, false)
+                .onSuccess(done::accept)
+                .onFailure(
+                        failure -> {
+                            if (failure instanceof RouteNamespaceGuard.Violation violation) {
+                                violation.respond(request);
+                            } else {
+                                request.respondError(500, "fault", String.valueOf(failure), "");
+                            }
+                        });
+    }
+
+    private static void delete(AdminRequest request, Gateway gateway) throws BadRequestException {
+        String id = request.pathParam(0);
+        RouteScope scope = RouteScope.of(request);
+        if (!scope.isWholePlan()
+                && gateway.versions().getLast().plan().routes().stream()
+                        .noneMatch(route -> route.id().equals(id) && scope.includes(route))) {
+            respondRejected(
+                    request,
+                    404,
+                    GatewayOutcome.Reason.NOT_FOUND.name(),
+                    List.of("There is no route '" + id + "'"));
             return;
         }
-        String description = "removal of route " + request.pathParam(0);
+        String description = "removal of route " + id;
         respond(
                 request,
-                gateway.remove(request.pathParam(0), change(request, description, "")),
+                gateway.remove(id, change(request, description, "")),
                 description,
                 List.of());
     }
 
+    /// A bound user sees only the versions that it created: descriptions name routes.
     private static void listVersions(AdminRequest request, Gateway gateway) {
+        Principal caller = request.principal();
         List<RouteVersionJson> items =
                 gateway.versions().reversed().stream()
                         .filter(version -> version.revision() > 0)
+                        .filter(
+                                version ->
+                                        !caller.isBound() || version.author().equals(caller.name()))
                         .map(RouteVersionJson::of)
                         .toList();
         ListPager.of(RouteVersionJson.class, RouteVersionJson::what).respond(request, items);
     }
 
     private static void restore(AdminRequest request, Gateway gateway) throws BadRequestException {
+        if (request.principal().isBound()) {
+            request.denyByAcl("roll back the routes of all namespaces");
+            return;
+        }
         String text = request.pathParam(0);
         if (!text.matches("\\d{1,18}")) {
             throw new BadRequestException(
@@ -261,30 +333,31 @@ final class GatewayCalls {
                         .filter(version -> version.revision() == revision)
                         .findFirst()
                         .orElse(null);
-        // This replica may lag, so a version that it lacks could still be restored.
-        if (target == null && !request.principal().namespaces().isEmpty()) {
-            request.respondError(404, "NOT_FOUND", "revision not found: " + revision, "");
-            return;
-        }
-        if (target != null && !RouteNamespaceGuard.authorizePlan(request, gateway, target.plan())) {
-            return;
-        }
         String description = "rollback to revision " + text;
-        respond(
+        offLoop(
                 request,
-                gateway.restore(revision, change(request, description, "")),
-                description,
-                List.of());
+                () -> {
+                    // This replica may lag, so a version that it lacks could still be restored.
+                    if (target != null) {
+                        RouteNamespaceGuard.checkQuotas(
+                                request.access(),
+                                gateway.versions().getLast().plan(),
+                                target.plan());
+                    }
+                    return gateway.restore(revision, change(request, description, ""));
+                },
+                outcome -> respond(request, outcome, description, List.of()));
     }
 
     /// Imports the route file in the request body. Query parameters: `file` (its name, for error
     /// messages and to detect the format), `add=true` (keep other routes), `dryRun=true`, and
-    /// `set=NAME=value` for placeholders.
+    /// `set=NAME=value` for placeholders. The file replaces only the routes in the [RouteScope].
     private static void importFile(AdminRequest request, Gateway gateway)
             throws BadRequestException {
         String name = request.query("file", "routes.yaml");
         boolean merge = request.query("add", "false").equals("true");
         boolean dryRun = request.query("dryRun", "false").equals("true");
+        RouteScope scope = RouteScope.of(request);
         Map<String, String> variables = new LinkedHashMap<>();
         for (String set : request.http().params().getAll("set")) {
             int equals = set.indexOf('=');
@@ -298,57 +371,77 @@ final class GatewayCalls {
                 request.http(),
                 GatewayLimits.MAX_FILE_BYTES,
                 bytes -> {
-                    // The merged plan is stored only if this version is still the current one.
-                    PlanVersion base = merge ? gateway.versions().getLast() : null;
-                    // Parsing 10,000 routes is too slow for an event loop.
-                    Vertx.currentContext()
-                            .owner()
-                            .executeBlocking(
-                                    () ->
-                                            RouteFileReader.read(
-                                                    name,
-                                                    bytes,
-                                                    variables,
-                                                    base == null ? null : base.plan()),
-                                    false)
-                            .onSuccess(
-                                    parsed ->
-                                            applyImport(
-                                                    request, gateway, name, parsed, base, dryRun))
-                            .onFailure(
-                                    failure ->
-                                            request.respondError(
-                                                    500, "fault", String.valueOf(failure), ""));
+                    PlanVersion base = gateway.versions().getLast();
+                    // A plan that builds on this version is stored only if that is still current.
+                    long expectedRevision = merge || !scope.isWholePlan() ? base.revision() : -1;
+                    String description = (merge ? "merging import of " : "import of ") + name;
+                    offLoop(
+                            request,
+                            () -> {
+                                RoutePlan own = merge ? scope.narrow(base.plan()) : null;
+                                ReadResult parsed =
+                                        RouteFileReader.read(name, bytes, variables, own);
+                                return new Import(
+                                        parsed,
+                                        parsed.problems().isEmpty()
+                                                ? checkedPlan(
+                                                        request,
+                                                        scope,
+                                                        base.plan(),
+                                                        own,
+                                                        parsed.plan())
+                                                : base.plan());
+                            },
+                            result -> {
+                                List<String> notes = formatRemarks(result.file.notes(), name);
+                                List<String> problems = formatRemarks(result.file.problems(), name);
+                                if (dryRun) {
+                                    request.respond(
+                                            200,
+                                            new CheckedRoutesJson(
+                                                    result.file.routesInFile(),
+                                                    problems,
+                                                    notes,
+                                                    result.file.profiles()));
+                                } else if (!problems.isEmpty()) {
+                                    respondRejected(request, 400, "routes", problems);
+                                } else {
+                                    respond(
+                                            request,
+                                            gateway.replace(
+                                                    result.plan,
+                                                    expectedRevision,
+                                                    change(request, description, "")),
+                                            description,
+                                            notes);
+                                }
+                            });
                 });
     }
 
-    private static void applyImport(
+    /// @param plan the plan of all namespaces after the import
+    private record Import(ReadResult file, RoutePlan plan) {}
+
+    /// Returns the plan of all namespaces after an import.
+    ///
+    /// @param mergedWith the plan that the file was added to; `null` if it replaces the scope
+    private static RoutePlan checkedPlan(
             AdminRequest request,
-            Gateway gateway,
-            String name,
-            ReadResult parsed,
-            @Nullable PlanVersion base,
-            boolean dryRun) {
-        List<String> notes = formatRemarks(parsed.notes(), name);
-        List<String> problems = formatRemarks(parsed.problems(), name);
-        if (dryRun) {
-            request.respond(
-                    200,
-                    new CheckedRoutesJson(
-                            parsed.routesInFile(), problems, notes, parsed.profiles()));
-        } else if (!problems.isEmpty()) {
-            respondRejected(request, 400, "routes", problems);
-        } else if (RouteNamespaceGuard.authorizePlan(request, gateway, parsed.plan())) {
-            String description = (base != null ? "merging import of " : "import of ") + name;
-            respond(
-                    request,
-                    gateway.replace(
-                            parsed.plan(),
-                            base == null ? -1 : base.revision(),
-                            change(request, description, "")),
-                    description,
-                    notes);
+            RouteScope scope,
+            RoutePlan current,
+            @Nullable RoutePlan mergedWith,
+            RoutePlan imported)
+            throws RouteNamespaceGuard.Violation {
+        RoutePlan next = imported;
+        if (!scope.isWholePlan()) {
+            RouteNamespaceGuard.checkSharedParts(
+                    mergedWith == null ? RoutePlan.EMPTY : mergedWith, imported);
+            List<RouteDefinition> routes = imported.routes().stream().map(scope::adopt).toList();
+            RouteNamespaceGuard.checkRoutes(scope, current, routes);
+            next = scope.replaceRoutes(current, routes);
         }
+        RouteNamespaceGuard.checkQuotas(request.access(), current, next);
+        return next;
     }
 
     private static List<String> formatRemarks(List<Diagnostic> remarks, String name) {
@@ -413,16 +506,33 @@ final class GatewayCalls {
                 MAX_ROUTE_BYTES,
                 body -> {
                     GatewayRequest simulated = GatewayBodyParser.parseRequest(body, clock.wallMs());
+                    Router router = gateway.router();
                     RouteExplanation explanation =
                             RouteExplanation.of(
-                                    gateway.router(),
+                                    router,
                                     simulated,
                                     new LocalRateLimiter(clock),
                                     this::isRegistered);
-                    request.respond(
-                            200,
-                            RouteExplanationJson.of(
-                                    explanation, RouteRedactor.of(request.principal())));
+                    Route matched = explanation.route();
+                    if (matched == null
+                            || request.authorize(
+                                    Action.MONITOR,
+                                    new Resource(
+                                            ResourceType.ROUTE,
+                                            RouteNamespaces.of(matched.definition()),
+                                            ""))) {
+                        RouteScope scope = new RouteScope(request.principal(), null);
+                        Set<String> visible =
+                                scope.narrow(router.plan()).routes().stream()
+                                        .map(RouteDefinition::id)
+                                        .collect(Collectors.toSet());
+                        request.respond(
+                                200,
+                                RouteExplanationJson.of(
+                                        explanation,
+                                        visible,
+                                        RouteRedactor.of(request.principal())));
+                    }
                 });
     }
 }

@@ -5,6 +5,7 @@ import io.mainstay.gateway.route.RouteExplanation;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// The way in which the gateway would handle a request.
 ///
@@ -23,7 +24,9 @@ record RouteExplanationJson(
         List<FilterStepJson> filters,
         List<NearMatchJson> passedOver) {
 
-    static RouteExplanationJson of(RouteExplanation explanation, RouteRedactor redactor) {
+    /// @param visible the ids of the routes that the caller may see
+    static RouteExplanationJson of(
+            RouteExplanation explanation, Set<String> visible, RouteRedactor redactor) {
         Route route = explanation.route();
         return new RouteExplanationJson(
                 route == null ? "" : route.id(),
@@ -36,6 +39,9 @@ record RouteExplanationJson(
                 explanation.steps().stream()
                         .map(step -> FilterStepJson.of(step, redactor))
                         .toList(),
-                explanation.nearMatches().stream().map(NearMatchJson::of).toList());
+                explanation.nearMatches().stream()
+                        .filter(near -> visible.contains(near.routeId()))
+                        .map(NearMatchJson::of)
+                        .toList());
     }
 }

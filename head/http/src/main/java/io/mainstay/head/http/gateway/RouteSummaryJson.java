@@ -3,6 +3,7 @@ package io.mainstay.head.http.gateway;
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.route.Route;
 import io.mainstay.gateway.route.RouteMetrics;
+import io.mainstay.gateway.route.RouteNamespaces;
 
 import java.util.Arrays;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.List;
 /// @param times a latency histogram with buckets up to 0.25 ms, 0.5 ms, 1 ms and so on
 record RouteSummaryJson(
         String id,
+        String namespace,
         String uri,
         int order,
         List<String> predicates,
@@ -30,6 +32,7 @@ record RouteSummaryJson(
         RouteMetrics stats = route.metrics();
         return new RouteSummaryJson(
                 route.id(),
+                RouteNamespaces.of(route.definition()),
                 route.definition().uri(),
                 route.definition().order(),
                 route.definition().predicates().stream().map(Clause::text).toList(),

@@ -30,7 +30,8 @@ final class BatchPublisher {
     private int rejected;
     private int unknown;
 
-    private record RoutedMessage(ComposedMessage message, List<QueueView> targets) {}
+    private record RoutedMessage(
+            ExchangeView exchange, ComposedMessage message, List<QueueView> targets) {}
 
     private BatchPublisher(AdminRequest request, QueueSession session) {
         this.request = request;
@@ -46,6 +47,16 @@ final class BatchPublisher {
                         all.add(parseAndRoute(vhost, item, all.size()));
                     }
                     body.rejectUnknownFields();
+                    BoundUserVhostGuard guard = BoundUserVhostGuard.of(request, messaging);
+                    if (!all.stream()
+                            .allMatch(
+                                    item ->
+                                            guard.authorizePublish(
+                                                    vhost.name(),
+                                                    item.exchange,
+                                                    item.message.routingKey()))) {
+                        return;
+                    }
                     new BatchPublisher(
                                     request, MessagingCallSupport.openSession(request, messaging))
                             .publish(all);
@@ -66,7 +77,7 @@ final class BatchPublisher {
         ComposedMessage message = MessageCalls.parseMessage(exchange, body);
         Set<QueueView> targets = new LinkedHashSet<>();
         vhost.route(exchange, message.routingKey(), message, targets);
-        return new RoutedMessage(message, new ArrayList<>(targets));
+        return new RoutedMessage(exchange, message, new ArrayList<>(targets));
     }
 
     private void publish(List<RoutedMessage> all) {

@@ -97,11 +97,22 @@ final class ConnectionCalls {
                                 request.onLoop(
                                         all -> {
                                             try {
-                                                handler.run(request, messaging, all);
+                                                handler.run(
+                                                        request,
+                                                        messaging,
+                                                        visible(request, messaging, all));
                                             } catch (BadRequestException invalid) {
                                                 request.reject(invalid);
                                             }
                                         }));
+    }
+
+    private static List<ClientConnection> visible(
+            AdminRequest request, Messaging messaging, List<ClientConnection> all) {
+        BoundUserVhostGuard guard = BoundUserVhostGuard.of(request, messaging);
+        return all.stream()
+                .filter(connection -> guard.isVisible(connection.info().vhost()))
+                .toList();
     }
 
     List<AdminRoute> routes(MessagingCallSupport support) {

@@ -76,7 +76,11 @@ final class LimitCalls {
 
     private static void listVhostLimits(AdminRequest request, Messaging messaging) {
         List<VhostLimitJson> items = new ArrayList<>();
-        for (VhostView vhost : messaging.topology().view().vhosts()) {
+        BoundUserVhostGuard guard = BoundUserVhostGuard.of(request, messaging);
+        for (VhostView vhost : guard.view().vhosts()) {
+            if (!guard.isVisible(vhost.name())) {
+                continue;
+            }
             vhost.limits()
                     .forEach(
                             (limit, max) ->

@@ -11,6 +11,7 @@ import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldTableException;
@@ -164,6 +165,10 @@ final class MessageCalls {
                                 "the target is the same as the source queue",
                                 "another queue");
                     }
+                    if (!BoundUserVhostGuard.of(request, messaging)
+                            .authorize(vhost.name(), Operation.WRITE, "")) {
+                        return;
+                    }
                     QueueView source = MessagingCallSupport.findNonExclusiveQueue(request, vhost);
                     QueueView target =
                             source == null
@@ -197,6 +202,10 @@ final class MessageCalls {
                         return;
                     }
                     ComposedMessage message = parseMessage(exchange, body);
+                    if (!BoundUserVhostGuard.of(request, messaging)
+                            .authorizePublish(vhost.name(), exchange, message.routingKey())) {
+                        return;
+                    }
                     Set<QueueView> targets = new LinkedHashSet<>();
                     vhost.route(exchange, message.routingKey(), message, targets);
                     if (targets.isEmpty()) {

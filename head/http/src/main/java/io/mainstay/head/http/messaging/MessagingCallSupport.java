@@ -88,6 +88,9 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
                 response,
                 (request, service) -> {
                     String name = vhostName(request);
+                    if (!BoundUserVhostGuard.of(request, service).authorizeAccess(name)) {
+                        return;
+                    }
                     VhostView vhost = service.topology().view().vhost(name);
                     if (vhost == null) {
                         request.respondError(
@@ -169,6 +172,9 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
             TopologyChange change,
             String description,
             String notFoundMessage) {
+        if (!BoundUserVhostGuard.of(request, messaging).authorizeChange(change)) {
+            return;
+        }
         var response =
                 request.<TopologyOutcome>onLoop(
                         outcome -> {

@@ -14,6 +14,7 @@ import io.mainstay.messaging.api.QueueSession.CountOutcome;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
+import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.VhostView;
 import io.vertx.core.http.HttpMethod;
 
@@ -196,6 +197,10 @@ final class QueueCalls {
 
     private static void delete(AdminRequest request, Messaging messaging, VhostView vhost)
             throws BadRequestException {
+        if (!BoundUserVhostGuard.of(request, messaging)
+                .authorize(vhost.name(), Operation.CONFIGURE, request.pathParam(0))) {
+            return;
+        }
         boolean ifUnused = request.queryFlag("ifUnused");
         boolean ifEmpty = request.queryFlag("ifEmpty");
         QueueView queue = MessagingCallSupport.findNonExclusiveQueue(request, vhost);
@@ -210,6 +215,10 @@ final class QueueCalls {
     }
 
     private static void purge(AdminRequest request, Messaging messaging, VhostView vhost) {
+        if (!BoundUserVhostGuard.of(request, messaging)
+                .authorize(vhost.name(), Operation.READ, request.pathParam(0))) {
+            return;
+        }
         QueueView queue = MessagingCallSupport.findNonExclusiveQueue(request, vhost);
         if (queue != null && queue.type() == QueueView.Type.STREAM) {
             request.respondError(

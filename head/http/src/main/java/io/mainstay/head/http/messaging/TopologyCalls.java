@@ -274,10 +274,12 @@ final class TopologyCalls {
     }
 
     private static void listVhosts(AdminRequest request, Messaging messaging) {
+        BoundUserVhostGuard guard = BoundUserVhostGuard.of(request, messaging);
         ListPager.of(VhostSummaryJson.class, VhostSummaryJson::name)
                 .respond(
                         request,
-                        messaging.topology().view().vhosts().stream()
+                        guard.view().vhosts().stream()
+                                .filter(vhost -> guard.isVisible(vhost.name()))
                                 .map(VhostSummaryJson::of)
                                 .toList());
     }

@@ -35,12 +35,12 @@ final class VhostPermissionGuard {
     }
 
     /// Authorizes a binding, which copies an exchange's messages to a queue that the caller may be
-    /// able to read. Without permissions in the virtual host it can read none, so it may bind.
+    /// able to read.
     static boolean authorizeBind(
             AdminRequest request, Messaging messaging, VhostView vhost, String source, String key) {
         String user = request.principal().name();
         TopologyView view = messaging.topology().view();
-        if (!request.isSubjectToAcls() || view.permission(user, vhost.name()) == null) {
+        if (!request.isSubjectToAcls()) {
             return true;
         }
         ExchangeView exchange = vhost.exchange(source);

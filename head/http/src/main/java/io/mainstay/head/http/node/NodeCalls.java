@@ -2,7 +2,10 @@ package io.mainstay.head.http.node;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.head.base.NodeStatus;
+import io.mainstay.head.base.status.HealthJson;
 import io.mainstay.head.base.status.HistoryJson;
+import io.mainstay.head.base.status.NodeSummaryJson;
+import io.mainstay.head.base.status.ProblemJson;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
@@ -45,6 +48,9 @@ final class NodeCalls {
                     "queues",
                     "consumers",
                     "connections");
+
+    /// The kinds of history events that name services, of any namespace.
+    private static final Set<String> REGISTRY_EVENTS = Set.of("REGISTRY", "PROTECTION");
 
     private final NodeStatus node;
     private final AccessControl access;
@@ -118,7 +124,36 @@ final class NodeCalls {
         if (!canSeeMessaging(request)) {
             domains.remove("messaging");
         }
-        request.respond(200, new OverviewJson(node.summary(), ports.describe(), domains));
+        NodeSummaryJson summary =
+                request.principal().isBound()
+                        ? withoutServiceNames(node.summary())
+                        : node.summary();
+        request.respond(200, new OverviewJson(summary, ports.describe(), domains));
+    }
+
+    /// Removes the notes, which list lost services, and the service of a suspended eviction.
+    private static NodeSummaryJson withoutServiceNames(NodeSummaryJson node) {
+        List<ProblemJson> problems =
+                node.health().problems().stream()
+                        .map(
+                                problem ->
+                                        problem.code().equals("evictions-held")
+                                                ? new ProblemJson(
+                                                        problem.code(),
+                                                        "Evictions are suspended for some services",
+                                                        problem.advice())
+                                                : problem)
+                        .toList();
+        return new NodeSummaryJson(
+                node.node(),
+                node.version(),
+                node.commit(),
+                node.uptimeMs(),
+                node.addresses(),
+                new HealthJson(node.health().state(), problems, List.of()),
+                node.memory(),
+                node.journal(),
+                node.groups());
     }
 
     private boolean canSeeMessaging(AdminRequest request) {
@@ -148,7 +183,12 @@ final class NodeCalls {
                         history.stepMs(),
                         history.atMs(),
                         visible,
-                        history.events()));
+                        history.events().stream()
+                                .filter(
+                                        event ->
+                                                !request.principal().isBound()
+                                                        || !REGISTRY_EVENTS.contains(event.kind()))
+                                .toList()));
     }
 
     private void serveOpenApi(AdminRequest request) {

@@ -1,0 +1,211 @@
+package io.mainstay.head.http.access;
+
+import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.Authorizer;
+import io.mainstay.access.api.Quota;
+import io.mainstay.access.api.Resource;
+import io.mainstay.access.api.ResourceType;
+import io.mainstay.access.api.UserInfo;
+import io.mainstay.common.NamespaceName;
+import io.mainstay.head.http.router.AdminPermission;
+import io.mainstay.head.http.router.AdminRequest;
+import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.BadRequestException;
+import io.mainstay.head.http.router.ChangedJson;
+import io.mainstay.head.http.router.ListPager;
+import io.mainstay.head.http.router.ResponseType;
+import io.vertx.core.http.HttpMethod;
+
+import org.jspecify.annotations.Nullable;
+
+import tools.jackson.databind.JsonNode;
+
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/// `/api/v1/namespaces`: manages namespaces and their quotas.
+final class NamespaceCalls {
+
+    private static final int BODY_BYTES = 4 << 10;
+    private static final String NAMESPACES = "/api/v1/namespaces";
+    private static final String NAMESPACE = NAMESPACES + "/{namespace}";
+
+    private final AccessControl access;
+    private final NamespaceUsage usage;
+
+    NamespaceCalls(AccessControl access, NamespaceUsage usage) {
+        this.access = access;
+        this.usage = usage;
+    }
+
+    List<AdminRoute> routes() {
+        return List.of(
+                new AdminRoute(
+                        HttpMethod.GET,
+                        NAMESPACES,
+                        AdminPermission.global(Action.READ, ResourceType.NAMESPACE),
+                        ResponseType.pageOf(NamespaceQuotasJson.class),
+                        this::list),
+                new AdminRoute(
+                        HttpMethod.GET,
+                        NAMESPACE,
+                        new AdminPermission(
+                                Action.MONITOR,
+                                request ->
+                                        new Resource(
+                                                ResourceType.NAMESPACE, request.pathParam(0), "")),
+                        ResponseType.of(NamespaceQuotasJson.class),
+                        this::show),
+                new AdminRoute(
+                        HttpMethod.PUT,
+                        NAMESPACE,
+                        AdminPermission.ADMINISTER,
+                        ResponseType.of(ChangedJson.class),
+                        this::put),
+                new AdminRoute(
+                        HttpMethod.DELETE,
+                        NAMESPACE,
+                        AdminPermission.ADMINISTER,
+                        ResponseType.of(ChangedJson.class),
+                        this::remove));
+    }
+
+    private void list(AdminRequest request) {
+        Map<String, List<String>> users = usersByHome(request);
+        ListPager.of(NamespaceQuotasJson.class, NamespaceQuotasJson::name)
+                .respond(
+                        request,
+                        access.namespaces().stream()
+                                .filter(request.principal()::canAccess)
+                                .map(name -> toJson(name, users, null))
+                                .toList());
+    }
+
+    private void show(AdminRequest request) {
+        if (requireExisting(request)) {
+            String name = request.pathParam(0);
+            request.respond(200, toJson(name, usersByHome(request), usage.of(name)));
+        }
+    }
+
+    /// Returns `null` unless the caller may list users.
+    private @Nullable Map<String, List<String>> usersByHome(AdminRequest request) {
+        return Authorizer.isAllowed(request.principal(), Action.ADMINISTER, Resource.CLUSTER)
+                ? access.users().stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        UserInfo::home,
+                                        Collectors.mapping(UserInfo::name, Collectors.toList())))
+                : null;
+    }
+
+    private NamespaceQuotasJson toJson(
+            String name,
+            @Nullable Map<String, List<String>> users,
+            @Nullable Map<String, Long> counts) {
+        Map<String, Long> quotas = new LinkedHashMap<>();
+        for (Quota kind : Quota.values()) {
+            long limit = access.quota(name, kind);
+            if (limit != Quota.UNLIMITED) {
+                quotas.put(kind.externalName(), limit);
+            }
+        }
+        return new NamespaceQuotasJson(
+                name, users == null ? null : users.getOrDefault(name, List.of()), quotas, counts);
+    }
+
+    private void put(AdminRequest request) {
+        String name = request.pathParam(0);
+        request.readBody(
+                BODY_BYTES,
+                body -> {
+                    Map<Quota, Long> quotas = new EnumMap<>(Quota.class);
+                    for (Map.Entry<String, JsonNode> quota : body.object("quotas").properties()) {
+                        quotas.put(parseKind(quota.getKey()), parseLimit(quota));
+                    }
+                    body.rejectUnknownFields();
+                    boolean exists = access.hasNamespace(name);
+                    if (exists && request.isCreateOnly()) {
+                        UserChangeResponses.respondExists(
+                                request, "namespace " + name + " already exists");
+                    } else {
+                        access.putNamespace(
+                                name,
+                                quotas,
+                                UserChangeResponses.responder(
+                                        request,
+                                        "namespace " + name + " with quotas " + quotas,
+                                        exists ? 200 : 201,
+                                        ChangedJson::new));
+                    }
+                });
+    }
+
+    private static Quota parseKind(String name) throws BadRequestException {
+        for (Quota kind : Quota.values()) {
+            if (kind.externalName().equals(name)) {
+                return kind;
+            }
+        }
+        throw new BadRequestException(
+                "quotas",
+                "unknown quota '" + name + "'",
+                Arrays.stream(Quota.values())
+                        .map(Quota::externalName)
+                        .collect(Collectors.joining(", ")));
+    }
+
+    private static long parseLimit(Map.Entry<String, JsonNode> quota) throws BadRequestException {
+        JsonNode limit = quota.getValue();
+        if (limit.isNull()) {
+            return Quota.UNLIMITED;
+        }
+        if (!limit.isIntegralNumber() || !limit.canConvertToLong() || limit.longValue() < 0) {
+            throw new BadRequestException(
+                    "quotas",
+                    "quota " + quota.getKey() + " has an invalid value: " + limit,
+                    "0 or more, or null for no limit");
+        }
+        return limit.longValue();
+    }
+
+    private void remove(AdminRequest request) {
+        if (!requireExisting(request)) {
+            return;
+        }
+        String name = request.pathParam(0);
+        String data =
+                usage.of(name).entrySet().stream()
+                        .filter(count -> count.getValue() > 0)
+                        .map(count -> count.getKey() + ": " + count.getValue())
+                        .collect(Collectors.joining(", "));
+        // The domain rejects `default`, whatever it contains.
+        if (data.isEmpty() || name.equals(NamespaceName.DEFAULT)) {
+            access.removeNamespace(
+                    name,
+                    UserChangeResponses.responder(
+                            request, "removal of namespace " + name, 200, ChangedJson::new));
+        } else {
+            request.respondError(
+                    409,
+                    "IN_USE",
+                    "namespace '" + name + "' still has data (" + data + ")",
+                    "deleting an empty namespace");
+        }
+    }
+
+    /// Responds with 404 and returns false if the namespace in the path does not exist.
+    private boolean requireExisting(AdminRequest request) {
+        boolean exists = access.hasNamespace(request.pathParam(0));
+        if (!exists) {
+            request.respondError(
+                    404, "no-namespace", "namespace not found: " + request.pathParam(0), "");
+        }
+        return exists;
+    }
+}

@@ -1,0 +1,318 @@
+package io.mainstay.it.access;
+
+import static io.mainstay.it.access.SecuredNode.DEADLINE;
+import static io.mainstay.it.access.SecuredNode.PASSWORD;
+import static io.mainstay.it.access.SecuredNode.ROOT;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.rabbitmq.client.AMQP;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ShutdownSignalException;
+
+import io.mainstay.cli.AdminCliMain;
+import io.mainstay.cli.CliJson;
+import io.mainstay.cli.ExitCode;
+import io.mainstay.head.base.UserWarningFile;
+import io.mainstay.testkit.Conditions;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/// Sets up the teams `shop` and `bank` with `mainstay team create`, each with a bound operator, and
+/// checks that they stay apart.
+class TeamsTest {
+
+    @TempDir static Path directory;
+    private static SecuredNode node;
+    private static String rootToken;
+    private static Object shop;
+
+    @BeforeAll
+    static void start() throws Exception {
+        node = new SecuredNode(directory, Map.of());
+        rootToken = node.newToken(ROOT);
+        shop = CliJson.parse(cli(ExitCode.OK, "team create shop -o json"));
+        cli(ExitCode.OK, "team create bank");
+        for (String team : new String[] {"shop", "bank"}) {
+            api(
+                    ROOT,
+                    "PUT /users/%s-op".formatted(team),
+                    "{'role':'OPERATOR','namespaces':['%1$s'],'home':'%1$s','password':'%2$s'}"
+                            .formatted(team, PASSWORD),
+                    201);
+            permit(team + "-op", team, ".*");
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    /// Runs a command as root, checks its exit code and returns its output.
+    private static String cli(int exitCode, String command) {
+        String[] arguments =
+                (command + " --server " + node.url("http", "") + " --token=" + rootToken)
+                        .split(" ", -1);
+        StringWriter output = new StringWriter();
+        PrintWriter writer = new PrintWriter(output, true);
+        int result =
+                AdminCliMain.commandLine(arguments)
+                        .setOut(writer)
+                        .setErr(writer)
+                        .execute(arguments);
+        assertThat(result).as("%s: %s", command, output).isEqualTo(exitCode);
+        return output.toString();
+    }
+
+    private static String api(String user, String request, String json, int status)
+            throws Exception {
+        return call(user, "http", request.replaceFirst(" ", " /api/v1"), json, status);
+    }
+
+    /// Sends a request, checks its status and returns the body of its response.
+    private static String call(
+            String user, String listener, String request, String json, int status)
+            throws Exception {
+        String[] parts = request.split(" ", 2);
+        var response = node.http(user, listener, parts[0], parts[1], json);
+        assertThat(response.status())
+                .as("%s as %s: %s", request, user, response.body())
+                .isEqualTo(status);
+        return response.body();
+    }
+
+    private static void permit(String user, String vhost, String pattern) throws Exception {
+        api(
+                ROOT,
+                "PUT /messaging/permissions/%s?vhost=%s".formatted(user, vhost),
+                "{'configure':'%1$s','write':'%1$s','read':'%1$s'}".formatted(pattern),
+                200);
+    }
+
+    @Test
+    void creatingATeamAgainChangesNothing() throws Exception {
+        permit("bank-app", "bank", "^narrowed");
+        String user = api(ROOT, "GET /users/bank-app", "", 200);
+
+        Object again = CliJson.parse(cli(ExitCode.OK, "team create bank -o json"));
+
+        assertThat(CliJson.list(again, "created")).isEmpty();
+        assertThat(CliJson.member(again, "password")).isNull();
+        assertThat(CliJson.member(again, "token")).isNull();
+        assertThat(api(ROOT, "GET /users/bank-app", "", 200)).isEqualTo(user);
+        assertThat(api(ROOT, "GET /messaging/permissions", "", 200)).contains("^narrowed");
+        assertThat(cli(ExitCode.OK, "team show bank"))
+                .contains("bank-app:PASSWORD@127.0.0.1:" + node.port("amqp") + "/bank");
+        assertThat(CliJson.list(shop, "created")).hasSize(5);
+
+        cli(ExitCode.CONFLICT, "team create other --app-user bank-app");
+        cli(ExitCode.NOT_FOUND, "namespace show other");
+    }
+
+    @Test
+    void aNamespaceIsDeletedOnlyWithoutDataAndUsers() throws Exception {
+        cli(ExitCode.OK, "namespace create lab --quota routes=1 --quota jobs=2");
+        cli(ExitCode.CONFLICT, "namespace create lab");
+        cli(ExitCode.OK, "namespace update lab --quota jobs=none");
+        cli(ExitCode.OK, "route create lab-1 lb://a --when Path=/lab/1 --namespace lab");
+        assertThat(
+                        cli(
+                                ExitCode.CONFLICT,
+                                "route create lab-2 lb://a --when Path=/lab/2 --namespace lab"))
+                .contains("'lab'", "1 routes");
+        Object shown = CliJson.parse(cli(ExitCode.OK, "namespace show lab -o json"));
+        assertThat(CliJson.member(shown, "quotas")).hasToString("{routes=1}");
+        assertThat(CliJson.at(shown, "usage.routes")).hasToString("1");
+
+        cli(ExitCode.CONFLICT, "namespace delete lab");
+        cli(ExitCode.OK, "route delete --yes lab-1 --namespace lab");
+        cli(ExitCode.OK, "user create tester --role viewer --home lab");
+        assertThat(cli(ExitCode.CONFLICT, "namespace delete lab")).contains("tester");
+        cli(ExitCode.OK, "user update tester --home default");
+        cli(ExitCode.OK, "namespace delete lab");
+
+        assertThat(api("shop-op", "GET /namespaces", "", 200))
+                .contains("shop")
+                .doesNotContain("bank", "shop-app");
+        api("shop-op", "GET /namespaces/bank", "", 403);
+        api("shop-op", "PUT /namespaces/shop", "{'quotas':{'routes':null}}", 403);
+        api(ROOT, "PUT /namespaces/shop", "{'quotas':{'route':1}}", 400);
+        api(ROOT, "PUT /users/shop-op", "{'home':'bank'}", 400);
+    }
+
+    private static String route(String predicate) {
+        return "{'uri':'lb://web','predicates':['%s']}".formatted(predicate);
+    }
+
+    @Test
+    void aBoundOperatorSeesAndChangesOnlyItsOwnRoutes() throws Exception {
+        String changed =
+                api("bank-op", "PUT /gateway/routes/accounts", route("Path=/bank/**"), 200);
+        api("shop-op", "PUT /gateway/routes/cart", route("Path=/shop/cart/**"), 200);
+
+        assertThat(api("shop-op", "GET /gateway/routes", "", 200))
+                .contains("cart")
+                .doesNotContain("accounts");
+        assertThat(api(ROOT, "GET /gateway/routes", "", 200)).contains("cart", "accounts");
+        assertThat(api("shop-op", "GET /gateway/versions", "", 200)).doesNotContain("accounts");
+        api("shop-op", "GET /gateway/routes?namespace=bank", "", 403);
+        api("shop-op", "GET /gateway/routes/accounts", "", 404);
+        api("shop-op", "DELETE /gateway/routes/accounts", "", 404);
+        api("shop-op", "POST /gateway/explain", "{'url':'http://host/bank/1'}", 403);
+        api(
+                "shop-op",
+                "POST /gateway/versions/" + CliJson.member(CliJson.parse(changed), "revision"),
+                "",
+                403);
+        assertThat(api("shop-op", "PUT /gateway/routes/accounts", route("Path=/shop/a"), 409))
+                .contains("route-id");
+        // Metadata names are relaxed, as in Spring.
+        api(
+                "shop-op",
+                "PUT /gateway/routes/cart",
+                "{'uri':'lb://web','metadata':{'Name-Space':'bank'}}",
+                403);
+        for (String overlapping :
+                new String[] {
+                    "Path=/bank/login",
+                    "Path=/shop/x,/bank/**",
+                    "Path=/**",
+                    "Host=shop.example",
+                    "Method=GET"
+                }) {
+            assertThat(api("shop-op", "PUT /gateway/routes/cart", route(overlapping), 409))
+                    .contains("route-overlap");
+        }
+
+        // An overlap that an admin has created stays editable.
+        api(ROOT, "PUT /gateway/routes/ads?namespace=shop", route("Path=/bank/ads"), 200);
+        api(
+                "shop-op",
+                "PUT /gateway/routes/ads",
+                route("Path=/bank/ads").replace("web", "ads"),
+                200);
+
+        String file =
+                "{'spring':{'cloud':{'gateway':{%s'routes':[{'id':'%s','uri':'lb://web','predicates':['Path=/shop/new']}]}}}}";
+        api(
+                "shop-op",
+                "POST /gateway/import",
+                file.formatted("'default-filters':['StripPrefix=1'],", "new"),
+                403);
+        api("shop-op", "POST /gateway/import?add=true", file.formatted("", "accounts"), 409);
+        api("shop-op", "POST /gateway/import?add=true", file.formatted("", "added"), 200);
+        assertThat(api("shop-op", "GET /gateway/routes", "", 200)).contains("cart", "added");
+        api("shop-op", "POST /gateway/import", file.formatted("", "only"), 200);
+        assertThat(api(ROOT, "GET /gateway/routes", "", 200))
+                .contains("accounts", "\"only\"")
+                .doesNotContain("cart", "added");
+    }
+
+    @Test
+    void aBoundOperatorUsesOnlyTheVhostsOfItsPermissions() throws Exception {
+        api("bank-op", "PUT /messaging/queues/ledger?vhost=bank", "", 200);
+        api("bank-op", "POST /messaging/publish?vhost=bank", "{'routingKey':'ledger'}", 200);
+        String policy = "{'pattern':'.*','definition':{'dead-letter-exchange':'mine'}}";
+        api("shop-op", "PUT /messaging/policies/dead?vhost=shop", policy, 200);
+
+        try (Connection connection = node.amqp("bank-op", "bank")) {
+            assertThat(connection.isOpen()).isTrue();
+            for (String list : new String[] {"vhosts", "connections"}) {
+                assertThat(api("bank-op", "GET /messaging/" + list, "", 200)).contains("bank");
+                assertThat(api("shop-op", "GET /messaging/" + list, "", 200))
+                        .doesNotContain("bank");
+                assertThat(call("shop-op", "rabbitmq", "GET /api/" + list, "", 200))
+                        .doesNotContain("bank");
+            }
+        }
+        assertThat(call("shop-op", "rabbitmq", "GET /api/queues", "", 200))
+                .doesNotContain("ledger");
+        call("shop-op", "rabbitmq", "GET /api/queues/bank", "", 401);
+        call("shop-op", "rabbitmq-metrics", "GET /metrics/per-object", "", 403);
+        api("shop-op", "GET /messaging/queues?vhost=bank", "", 403);
+        api("shop-op", "PUT /messaging/vhosts/more", "", 403);
+
+        // Narrow permissions do not reach the other queues of a virtual host.
+        node.createUser("visitor", "OPERATOR", "shop");
+        permit("visitor", "bank", "^mine");
+        api("visitor", "PUT /messaging/queues/mine?vhost=bank", "", 200);
+        for (String user : new String[] {"shop-op", "visitor"}) {
+            api(user, "POST /messaging/publish?vhost=bank", "{'routingKey':'ledger'}", 403);
+            api(
+                    user,
+                    "POST /messaging/publish/batch?vhost=bank",
+                    "{'messages':[{'routingKey':'ledger'}]}",
+                    403);
+            api(user, "POST /messaging/queues/mine/move?vhost=bank", "{'target':'ledger'}", 403);
+            api(user, "POST /messaging/queues/ledger/purge?vhost=bank", "", 403);
+            api(user, "DELETE /messaging/queues/ledger?vhost=bank", "", 403);
+            api(
+                    user,
+                    "PUT /messaging/queues/mine-2?vhost=bank",
+                    "{'arguments':{'x-dead-letter-exchange':''}}",
+                    403);
+            api(user, "PUT /messaging/policies/dead?vhost=bank", policy, 403);
+            call(user, "rabbitmq", "PUT /api/policies/bank/dead", policy, 401);
+            api(user, "DELETE /messaging/vhosts/bank", "", 403);
+        }
+    }
+
+    @Test
+    void aConsumerStopsWhenItsUserLosesThePermission() throws Exception {
+        node.createUser("reader", "CLIENT");
+        permit("reader", "shop", ".*");
+        try (Connection connection = node.amqp("reader", "shop")) {
+            Channel kept = connection.createChannel();
+            Channel revoked = connection.createChannel();
+            CompletableFuture<ShutdownSignalException> closed = new CompletableFuture<>();
+            revoked.addShutdownListener(closed::complete);
+            Map<String, Channel> channels = Map.of("kept", kept, "revoked", revoked);
+            for (String queue : channels.keySet()) {
+                kept.queueDeclare(queue, true, false, false, null);
+                channels.get(queue).basicConsume(queue, true, (_, _) -> {}, _ -> {});
+            }
+
+            permit("reader", "shop", "^kept");
+
+            var reason = closed.get(DEADLINE.toSeconds(), TimeUnit.SECONDS).getReason();
+            assertThat(((AMQP.Channel.Close) reason).getReplyCode()).isEqualTo(AMQP.ACCESS_REFUSED);
+            assertThat(kept.queueDeclarePassive("kept").getConsumerCount()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void historyDoesNotNameServicesToABoundUser() throws Exception {
+        api("bank-op", "PUT /registry/instances/VAULT/1", "{'host':'h','port':80}", 200);
+        Conditions.await(
+                "the event",
+                DEADLINE,
+                () -> api(ROOT, "GET /history", "", 200).contains("VAULT (bank)"));
+        assertThat(api("shop-op", "GET /history", "", 200)).doesNotContain("VAULT");
+    }
+
+    @Test
+    void usersWithoutRightsInTheirHomeAreReported() throws Exception {
+        node.createUser("stranded", "SERVICE", "shop");
+        Path file = directory.resolve(UserWarningFile.NO_RIGHTS_IN_HOME.file());
+        Conditions.await(
+                "the file for doctor",
+                DEADLINE,
+                () -> Files.exists(file) && Files.readString(file).contains("stranded"));
+        assertThat(cli(ExitCode.OK, "cluster finalize --dry-run"))
+                .contains("stranded")
+                .doesNotContain("shop-app");
+    }
+}
