@@ -19,6 +19,12 @@ export type Status = "UP" | "DOWN" | "STARTING" | "OUT_OF_SERVICE" | "UNKNOWN";
  */
 export type Port = "eureka" | "grpc" | "http" | "zookeeper";
 /**
+ * The namespace of the user's requests that name none; `default` unless it was set. Setting it creates the namespace, and is
+ * possible once an upgrade to 0.3.0 is finalized. A bound user's home must be `default` or one of its namespaces.
+ *
+ */
+export type Home = string;
+/**
  * The namespaces that the user is bound to. If empty, the user can access all namespaces.
  *
  * @maxItems 32
@@ -41,6 +47,11 @@ export type Overview = NodeSummary & {
   gateway?: GatewayStats;
   transactions?: TransactionStats;
 };
+/**
+ * A protocol that clients log in to, on any of its ports.
+ */
+export type Protocol =
+  "http" | "eureka" | "grpc" | "amqp" | "rabbitmq" | "rabbitmq-metrics" | "kafka" | "zookeeper" | "dtm" | "seata";
 /**
  * An instance, with the fields of its registration that lists and events omit.
  */
@@ -913,6 +924,7 @@ export interface Session {
   user: string;
   role: Role;
   namespaces: Namespaces;
+  home: Home;
   /**
    * Whether any users exist.
    */
@@ -947,11 +959,26 @@ export interface Access {
    */
   keptOpen: Port[];
   /**
+   * The network rules of the caller's namespaces.
+   *
+   * @maxItems 255
+   */
+  networks: NetworkRule[];
+  /**
    * The clients that connected to an open port.
    *
    * @maxItems 1000
    */
   clients: AnonymousClient[];
+}
+/**
+ * A network whose clients use a listener without credentials.
+ */
+export interface NetworkRule {
+  port: Protocol;
+  network: string;
+  role: Role;
+  namespace: string;
 }
 /**
  * The clients with one name on a port that requires no credentials.
@@ -971,8 +998,8 @@ export interface AnonymousClient {
  * The ports that were closed or opened.
  */
 export interface ChangedPorts {
-  closed?: Port[];
-  open?: Port[];
+  closed?: Protocol[];
+  open?: Protocol[];
   revision: number;
 }
 /**
@@ -982,13 +1009,14 @@ export interface User {
   name: string;
   role: Role;
   namespaces: Namespaces;
+  home: Home;
   /**
    * The token labels.
    */
   tokens: string[];
   createdMs: number;
   /**
-   * Time of the last change to the role, password or namespaces.
+   * Time of the last change to the role, password, namespaces or home.
    */
   changedMs: number;
 }
@@ -999,6 +1027,7 @@ export interface CreatedUser {
   name: string;
   role: Role;
   namespaces: Namespaces;
+  home: Home;
   /**
    * Whether this is the first user.
    */
@@ -1047,6 +1076,28 @@ export interface Changed {
    * Raft offset of the change.
    */
   revision: number;
+}
+/**
+ * A namespace that was created, or `default`.
+ */
+export interface NamespaceQuotas {
+  name: string;
+  /**
+   * The users whose home it is. Present only for an ADMIN.
+   */
+  users?: string[];
+  /**
+   * The limits that are set.
+   */
+  quotas: {
+    [k: string]: number;
+  };
+  /**
+   * The number of resources by kind. Absent in a list.
+   */
+  usage?: {
+    [k: string]: number;
+  };
 }
 /**
  * A namespace of the registry.
@@ -1770,6 +1821,7 @@ export interface ImportedDefinitions {
  */
 export interface RouteSummary {
   id: string;
+  namespace: string;
   uri: string;
   order: number;
   predicates: string[];

@@ -10,7 +10,8 @@ import picocli.CommandLine.Option;
         name = "access",
         description = {
             "Controls which listeners require authentication: eureka, grpc, zookeeper and http (admin API and console).",
-            "Adding a user turns on authentication for all of them, except those opened explicitly. Users with the CLIENT role, or created the RabbitMQ way, do not. Messaging requires authentication as soon as any user exists."
+            "Adding a user turns on authentication for all of them, except those opened explicitly. Users with the CLIENT role, or created the RabbitMQ way, do not. Messaging requires authentication as soon as any user exists.",
+            "Any protocol can be opened to listed networks, with a role and a namespace."
         },
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",

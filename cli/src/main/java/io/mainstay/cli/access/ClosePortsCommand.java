@@ -15,10 +15,11 @@ import java.util.Map;
 @Command(
         name = "close",
         description =
-                "Requires authentication on the given listeners. Lists the unauthenticated clients first, and prompts for confirmation on a terminal.",
+                "Requires authentication on the given listeners, and removes their network rules. Lists the unauthenticated clients first, and prompts for confirmation on a terminal.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  mainstay access close eureka --user root",
+            "  mainstay access close zookeeper --network 10.1.0.0/16",
             "  mainstay access close eureka grpc http --yes --user root"
         })
 final class ClosePortsCommand extends AdminCommand {
@@ -26,14 +27,33 @@ final class ClosePortsCommand extends AdminCommand {
     @Parameters(
             arity = "1..*",
             paramLabel = "PORT",
-            description = "Listener: eureka, grpc, zookeeper or http.")
+            description =
+                    "Listener: http, eureka, grpc, amqp, rabbitmq, rabbitmq-metrics, kafka, zookeeper, dtm or seata.")
     private List<String> ports = List.of();
+
+    @Option(
+            names = "--network",
+            paramLabel = "CIDR",
+            split = ",",
+            description = "Removes only the rule for this network; repeatable.")
+    private List<String> networks = List.of();
 
     @Option(names = "--yes", description = "Skips the confirmation prompt.")
     private boolean yes;
 
     @Override
     protected int run(AdminClient client) {
+        if (!networks.isEmpty()) {
+            printResult(
+                    client.put(
+                            LockoutWarnings.ACCESS_PATH,
+                            Map.of("close", ports, "networks", networks)),
+                    "removed the rules for "
+                            + String.join(", ", networks)
+                            + " on: "
+                            + String.join(", ", ports));
+            return ExitCode.OK;
+        }
         warnOrConfirm(yes, LockoutWarnings.forClosing(client, ports));
         Object response = client.put(LockoutWarnings.ACCESS_PATH, Map.of("close", ports));
         printResult(response, "authentication required on: " + String.join(", ", ports));

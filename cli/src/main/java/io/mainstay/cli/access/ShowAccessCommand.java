@@ -16,7 +16,7 @@ import java.util.Map;
 @Command(
         name = "show",
         description =
-                "Shows which listeners require authentication, and which clients connect without credentials.",
+                "Shows which listeners require authentication, the networks that they are open to, and which clients connect without credentials.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay access show", "  mainstay access show -o json"})
 final class ShowAccessCommand extends AdminCommand {
@@ -37,6 +37,16 @@ final class ShowAccessCommand extends AdminCommand {
                                     port,
                                     audience,
                                     LockoutWarnings.clientNames(response, port::equals)));
+        }
+        for (Object rule : CliJson.list(response, "networks")) {
+            table.row(
+                    CliJson.member(rule, "port"),
+                    "%s as %s in namespace %s"
+                            .formatted(
+                                    CliJson.member(rule, "network"),
+                                    CliJson.member(rule, "role"),
+                                    CliJson.member(rule, "namespace")),
+                    "");
         }
         return table;
     }

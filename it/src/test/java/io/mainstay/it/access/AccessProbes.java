@@ -377,7 +377,7 @@ final class AccessProbes {
         return user -> grpc("grpc", user, channel -> exchange(channel, namespace, request));
     }
 
-    private static void exchange(io.grpc.Channel channel, String namespace, ClientFrame request)
+    static void exchange(io.grpc.Channel channel, String namespace, ClientFrame request)
             throws Exception {
         CompletableFuture<ServerFrame> welcome = new CompletableFuture<>();
         CompletableFuture<ServerFrame> response = new CompletableFuture<>();

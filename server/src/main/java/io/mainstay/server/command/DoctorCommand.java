@@ -76,6 +76,7 @@ public final class DoctorCommand implements Callable<Integer> {
                         config.journal().segmentBytes()));
         findings.addAll(ConfigChecks.checkAll(config, Instant.now()));
         findings.addAll(UserChecks.checkAll(config.dataDir()));
+
         CommandSpec present = spec;
         if (present != null) {
             print(findings, present.commandLine().getOut());

@@ -16,9 +16,11 @@ final class UserChecks {
 
     /// Returns no finding unless there is a problem, because a node that has not run reports none.
     static List<DoctorFinding> checkAll(Path dataDir) {
-        return Stream.concat(
+        return Stream.of(
                         check(dataDir, "management-users", LegacyManagementUsers.WARNING),
-                        check(dataDir, "home-namespaces", UserWarningFile.NO_RIGHTS_IN_HOME))
+                        check(dataDir, "home-namespaces", UserWarningFile.NO_RIGHTS_IN_HOME),
+                        check(dataDir, "open-networks", UserWarningFile.OPEN_NETWORKS))
+                .flatMap(findings -> findings)
                 .toList();
     }
 

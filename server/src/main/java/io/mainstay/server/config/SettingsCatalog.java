@@ -195,6 +195,8 @@ public final class SettingsCatalog {
                         "PEM file with the unencrypted private key, as PKCS #8, PKCS #1 or SEC 1."));
         to.add(TlsSettings.REQUIRED);
         to.add(TlsSettings.ALLOW_PLAINTEXT);
+        to.add(TlsSettings.CLIENT_CA);
+        to.add(TlsSettings.LOGIN_FROM);
         to.add(
                 Setting.choice(
                         "log.format",

@@ -5,11 +5,11 @@ import io.mainstay.cli.BuildInfo;
 import io.mainstay.cli.VersionCommand;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.outbound.OutboundPolicy;
-import io.mainstay.head.base.AccessAuthenticator;
 import io.mainstay.head.base.ClusterAdmin;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadContext.NodeIdentity;
+import io.mainstay.head.base.LoginPolicies;
 import io.mainstay.head.base.NodeBackup;
 import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.base.TlsKeyFiles;
@@ -104,6 +104,10 @@ public final class ServerNode implements StartedNode {
             NetworkExposureCheck.check(config, services.get(AccessControl.class));
             UserWarningFile.watch(
                     UserWarningFile.NO_RIGHTS_IN_HOME,
+                    services.get(AccessControl.class),
+                    core.platform());
+            UserWarningFile.watch(
+                    UserWarningFile.OPEN_NETWORKS,
                     services.get(AccessControl.class),
                     core.platform());
             progress.step(() -> "opening ports; already open: " + node.addresses().keySet());
@@ -255,8 +259,11 @@ public final class ServerNode implements StartedNode {
                         !config.isExposed(),
                         config.tls(),
                         core.platform(),
-                        new AccessAuthenticator(
-                                services.get(AccessControl.class), config.isExposed()),
+                        new LoginPolicies(
+                                config.values(),
+                                services.get(AccessControl.class),
+                                core.platform().clock(),
+                                metrics),
                         services,
                         heads::endpoints,
                         metrics,

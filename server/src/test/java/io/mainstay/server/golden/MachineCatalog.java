@@ -1,5 +1,8 @@
 package io.mainstay.server.golden;
 
+import io.mainstay.access.api.ClientProtocol;
+import io.mainstay.access.api.NetworkRule;
+import io.mainstay.access.api.Role;
 import io.mainstay.access.command.AccessCommand;
 import io.mainstay.access.command.AccessCommandCodec;
 import io.mainstay.access.state.AccessMachine;
@@ -75,10 +78,19 @@ final class MachineCatalog {
                             MemberCommand::encode,
                             MemberCommand::level),
                     GoldenMachine.of(
-                            AccessMachine::new,
-                            AccessCommand.class,
-                            AccessCommandCodec::encode,
-                            AccessCommandCodec::level),
+                                    AccessMachine::new,
+                                    AccessCommand.class,
+                                    AccessCommandCodec::encode,
+                                    AccessCommandCodec::level)
+                            .withExamples(
+                                    List.of(
+                                            new AccessCommand.PutNetworkRules(
+                                                    List.of(
+                                                            new NetworkRule(
+                                                                    ClientProtocol.ZOOKEEPER,
+                                                                    "10.1.0.0/16",
+                                                                    Role.SERVICE,
+                                                                    "default"))))),
                     GoldenMachine.of(
                             () -> new RegistryMachine(_ -> {}),
                             RegistryCommand.class,

@@ -29,6 +29,19 @@ public interface AccessControl {
     /// Allows anonymous access on the ports, even after more users are created.
     void openPorts(Collection<AuthPort> ports, Consumer<AccessOutcome> done);
 
+    List<NetworkRule> networkRules();
+
+    /// Returns the principal that a network rule gives to a client without credentials, or `null`.
+    @Nullable Principal admit(NetworkClient client);
+
+    /// Adds up to [AccessLimits#MAX_NETWORK_RULES] rules, or replaces those for the same protocol and
+    /// network. Their namespaces must exist. Rejected until an upgrade to 0.3.0 is finalized.
+    void putNetworkRules(List<NetworkRule> rules, Consumer<AccessOutcome> done);
+
+    /// @param networks [normalized][NetworkRule#normalize]; empty to remove all rules of the protocols
+    void removeNetworkRules(
+            List<ClientProtocol> protocols, List<String> networks, Consumer<AccessOutcome> done);
+
     /// Returns the raft offset of the last change to users, tokens or ports. When it changes,
     /// earlier verification results may be stale.
     long revision();

@@ -8,6 +8,7 @@ public final class AccessLimits {
 
     public static final int MAX_USERS = 2_000;
     public static final int MAX_NAMESPACES = 1_000;
+    public static final int MAX_NETWORK_RULES = 255;
     public static final int MAX_TOKENS_PER_USER = 32;
 
     /// Maximum number of namespaces that one user can be restricted to.

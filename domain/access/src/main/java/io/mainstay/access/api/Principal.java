@@ -1,5 +1,7 @@
 package io.mainstay.access.api;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 
 /// The authenticated caller of a request, as of one [revision][AccessControl#revision] of the
@@ -12,13 +14,15 @@ import java.util.List;
 ///     user of the same name; [#NOT_STORED] if the caller did not log in as a stored user
 /// @param home the namespace of requests that name none. The caller may have no rights in it, and
 ///     its requests are then denied.
+/// @param networkClient set if a [NetworkRule] has admitted the caller
 public record Principal(
         String name,
         Role role,
         List<String> namespaces,
         List<String> tags,
         long createdMs,
-        String home) {
+        String home,
+        @Nullable NetworkClient networkClient) {
 
     public static final long NOT_STORED = -1;
 
@@ -28,6 +32,16 @@ public record Principal(
     public Principal {
         namespaces = List.copyOf(namespaces);
         tags = List.copyOf(tags);
+    }
+
+    public Principal(
+            String name,
+            Role role,
+            List<String> namespaces,
+            List<String> tags,
+            long createdMs,
+            String home) {
+        this(name, role, namespaces, tags, createdMs, home, null);
     }
 
     /// Creates a principal whose home is `default`.
@@ -52,7 +66,7 @@ public record Principal(
     }
 
     public Principal withHome(String newHome) {
-        return new Principal(name, role, namespaces, tags, createdMs, newHome);
+        return new Principal(name, role, namespaces, tags, createdMs, newHome, networkClient);
     }
 
     /// Returns whether the caller is restricted to some namespaces.
@@ -63,6 +77,15 @@ public record Principal(
     /// Returns whether the caller is unbound, or bound to this namespace.
     public boolean canAccess(String namespace) {
         return namespaces.isEmpty() || namespaces.contains(namespace);
+    }
+
+    /// Returns the one virtual host that a network rule opens to the caller, who has no stored
+    /// permissions: that of its namespace. Returns `null` for other callers.
+    public @Nullable String openVhost() {
+        if (networkClient == null) {
+            return null;
+        }
+        return home.equals(Resource.DEFAULT_NAMESPACE) ? "/" : home;
     }
 
     /// Returns the name for logs and error messages.

@@ -1,6 +1,8 @@
 package io.mainstay.access.command;
 
 import io.mainstay.access.api.AuthPort;
+import io.mainstay.access.api.ClientProtocol;
+import io.mainstay.access.api.NetworkRule;
 import io.mainstay.access.api.Quota;
 import io.mainstay.access.api.Role;
 
@@ -101,6 +103,24 @@ public sealed interface AccessCommand {
 
     /// Since 0.3.0.
     record RemoveNamespace(String name) implements AccessCommand {}
+
+    /// Adds or replaces network rules. Since 0.3.0.
+    record PutNetworkRules(List<NetworkRule> rules) implements AccessCommand {
+        public PutNetworkRules {
+            rules = List.copyOf(rules);
+        }
+    }
+
+    /// Since 0.3.0.
+    ///
+    /// @param networks empty to remove all rules of the protocols
+    record RemoveNetworkRules(List<ClientProtocol> protocols, List<String> networks)
+            implements AccessCommand {
+        public RemoveNetworkRules {
+            protocols = List.copyOf(protocols);
+            networks = List.copyOf(networks);
+        }
+    }
 
     /// Makes the ports require credentials.
     record ClosePorts(Set<AuthPort> ports) implements AccessCommand {

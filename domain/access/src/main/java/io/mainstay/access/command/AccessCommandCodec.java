@@ -6,6 +6,7 @@ import io.mainstay.access.command.AccessCommand.OpenPorts;
 import io.mainstay.access.command.AccessCommand.PutHome;
 import io.mainstay.access.command.AccessCommand.PutMessagingUser;
 import io.mainstay.access.command.AccessCommand.PutNamespaces;
+import io.mainstay.access.command.AccessCommand.PutNetworkRules;
 import io.mainstay.access.command.AccessCommand.PutPassword;
 import io.mainstay.access.command.AccessCommand.PutRestrictedUser;
 import io.mainstay.access.command.AccessCommand.PutTaggedUser;
@@ -14,6 +15,7 @@ import io.mainstay.access.command.AccessCommand.PutUser;
 import io.mainstay.access.command.AccessCommand.PutUserWithHome;
 import io.mainstay.access.command.AccessCommand.PutVhostUser;
 import io.mainstay.access.command.AccessCommand.RemoveNamespace;
+import io.mainstay.access.command.AccessCommand.RemoveNetworkRules;
 import io.mainstay.access.command.AccessCommand.RemoveToken;
 import io.mainstay.access.command.AccessCommand.RemoveUser;
 import io.mainstay.access.command.AccessCommand.UpgradeHash;
@@ -46,6 +48,8 @@ import java.nio.ByteBuffer;
 /// 15 PutHome                  name, home
 /// 16 CreateOrUpdateNamespace  name, quotas
 /// 17 RemoveNamespace          name
+/// 18 PutNetworkRules          rules
+/// 19 RemoveNetworkRules       protocols (a count and numbers, 1 byte each), networks
 /// ```
 /// The encoding of a kind never changes, so every existing log stays readable. A different encoding
 /// needs a new kind.
@@ -62,7 +66,9 @@ public final class AccessCommandCodec {
                     PutUserWithHome _,
                     PutHome _,
                     CreateOrUpdateNamespace _,
-                    RemoveNamespace _ ->
+                    RemoveNamespace _,
+                    PutNetworkRules _,
+                    RemoveNetworkRules _ ->
                     FormatLevel.V0_3;
             default -> VERSION;
         };
@@ -155,6 +161,15 @@ public final class AccessCommandCodec {
                 out.write(17);
                 AccessFieldCodec.string(out, remove.name());
             }
+            case PutNetworkRules put -> {
+                out.write(18);
+                AccessFieldCodec.rules(out, put.rules());
+            }
+            case RemoveNetworkRules remove -> {
+                out.write(19);
+                AccessFieldCodec.protocols(out, remove.protocols());
+                AccessFieldCodec.strings(out, remove.networks());
+            }
             case ClosePorts close -> {
                 out.write(11);
                 AccessFieldCodec.ports(out, close.ports());
@@ -232,6 +247,10 @@ public final class AccessCommandCodec {
                     new CreateOrUpdateNamespace(
                             AccessFieldCodec.string(in), AccessFieldCodec.quotas(in));
             case 17 -> new RemoveNamespace(AccessFieldCodec.string(in));
+            case 18 -> new PutNetworkRules(AccessFieldCodec.rules(in));
+            case 19 ->
+                    new RemoveNetworkRules(
+                            AccessFieldCodec.protocols(in), AccessFieldCodec.strings(in));
             default -> throw new Check.InvariantViolation("Unknown access command kind " + kind);
         };
     }

@@ -1,9 +1,13 @@
 package io.mainstay.access.command;
 
+import io.mainstay.access.api.AccessLimits;
 import io.mainstay.access.api.AuthPort;
+import io.mainstay.access.api.ClientProtocol;
+import io.mainstay.access.api.NetworkRule;
 import io.mainstay.access.api.Quota;
 import io.mainstay.access.api.Role;
 import io.mainstay.common.Check;
+import io.mainstay.common.NumberedEnum;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -106,6 +110,47 @@ public final class AccessFieldCodec {
                     in.getLong());
         }
         return Map.copyOf(quotas);
+    }
+
+    /// Writes a 1-byte count, then `protocol (1 byte), network, role (1 byte), namespace` for each.
+    public static void rules(ByteArrayOutputStream out, List<NetworkRule> rules) {
+        Check.that(
+                rules.size() <= AccessLimits.MAX_NETWORK_RULES,
+                "Too many network rules: %d",
+                rules.size());
+        out.write(rules.size());
+        for (NetworkRule rule : rules) {
+            out.write(rule.protocol().number());
+            string(out, rule.network());
+            out.write(rule.role().number());
+            string(out, rule.namespace());
+        }
+    }
+
+    public static List<NetworkRule> rules(ByteBuffer in) {
+        List<NetworkRule> rules = new ArrayList<>();
+        for (int count = in.get() & 0xff; count > 0; count--) {
+            rules.add(
+                    new NetworkRule(
+                            NumberedEnum.of(ClientProtocol.class, in.get()),
+                            string(in),
+                            role(in),
+                            string(in)));
+        }
+        return rules;
+    }
+
+    static void protocols(ByteArrayOutputStream out, List<ClientProtocol> protocols) {
+        out.write(protocols.size());
+        protocols.forEach(protocol -> out.write(protocol.number()));
+    }
+
+    static List<ClientProtocol> protocols(ByteBuffer in) {
+        List<ClientProtocol> protocols = new ArrayList<>();
+        for (int count = in.get() & 0xff; count > 0; count--) {
+            protocols.add(NumberedEnum.of(ClientProtocol.class, in.get()));
+        }
+        return protocols;
     }
 
     public static Role role(ByteBuffer in) {

@@ -6,7 +6,10 @@ import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.AccessOutcome.Reason;
 import io.mainstay.access.api.AccessOutcome.Rejected;
 import io.mainstay.access.api.AuthPort;
+import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.access.api.HashAlgorithm;
+import io.mainstay.access.api.NetworkClient;
+import io.mainstay.access.api.NetworkRule;
 import io.mainstay.access.api.PortAuthPolicy;
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Quota;
@@ -99,6 +102,27 @@ public final class AccessService implements AccessControl {
     @Override
     public void openPorts(Collection<AuthPort> ports, Consumer<AccessOutcome> done) {
         propose(new AccessCommand.OpenPorts(Set.copyOf(ports)), done);
+    }
+
+    @Override
+    public List<NetworkRule> networkRules() {
+        return machine.view().rules().all();
+    }
+
+    @Override
+    public @Nullable Principal admit(NetworkClient client) {
+        return machine.view().rules().admit(client);
+    }
+
+    @Override
+    public void putNetworkRules(List<NetworkRule> rules, Consumer<AccessOutcome> done) {
+        propose(new AccessCommand.PutNetworkRules(rules), done);
+    }
+
+    @Override
+    public void removeNetworkRules(
+            List<ClientProtocol> protocols, List<String> networks, Consumer<AccessOutcome> done) {
+        propose(new AccessCommand.RemoveNetworkRules(protocols, networks), done);
     }
 
     @Override
@@ -557,6 +581,8 @@ public final class AccessService implements AccessControl {
                     case AccessCommand.PutHome put -> false;
                     case AccessCommand.CreateOrUpdateNamespace put -> false;
                     case AccessCommand.RemoveNamespace remove -> true;
+                    case AccessCommand.PutNetworkRules put -> false;
+                    case AccessCommand.RemoveNetworkRules remove -> true;
                     case AccessCommand.ClosePorts close -> false;
                     case AccessCommand.OpenPorts open -> false;
                     case AccessCommand.UpgradeHash upgrade -> false;

@@ -6,6 +6,8 @@ import io.mainstay.access.api.AccessOutcome.Done;
 import io.mainstay.access.api.AccessOutcome.NotFound;
 import io.mainstay.access.api.AccessOutcome.Reason;
 import io.mainstay.access.api.AccessOutcome.Rejected;
+import io.mainstay.access.api.NetworkRule;
+import io.mainstay.access.api.NetworkRules;
 import io.mainstay.access.api.PortAuthPolicy;
 import io.mainstay.access.api.Quota;
 import io.mainstay.access.api.Role;
@@ -17,6 +19,7 @@ import io.mainstay.access.command.AccessCommand.OpenPorts;
 import io.mainstay.access.command.AccessCommand.PutHome;
 import io.mainstay.access.command.AccessCommand.PutMessagingUser;
 import io.mainstay.access.command.AccessCommand.PutNamespaces;
+import io.mainstay.access.command.AccessCommand.PutNetworkRules;
 import io.mainstay.access.command.AccessCommand.PutPassword;
 import io.mainstay.access.command.AccessCommand.PutRestrictedUser;
 import io.mainstay.access.command.AccessCommand.PutTaggedUser;
@@ -25,6 +28,7 @@ import io.mainstay.access.command.AccessCommand.PutUser;
 import io.mainstay.access.command.AccessCommand.PutUserWithHome;
 import io.mainstay.access.command.AccessCommand.PutVhostUser;
 import io.mainstay.access.command.AccessCommand.RemoveNamespace;
+import io.mainstay.access.command.AccessCommand.RemoveNetworkRules;
 import io.mainstay.access.command.AccessCommand.RemoveToken;
 import io.mainstay.access.command.AccessCommand.RemoveUser;
 import io.mainstay.access.command.AccessCommand.UpgradeHash;
@@ -56,6 +60,7 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
     private final TreeMap<String, UserRecord> users = new TreeMap<>();
     private final TreeMap<String, Map<Quota, Long>> storedNamespaces = new TreeMap<>();
     private PortAuthPolicy ports = PortAuthPolicy.OPEN;
+    private NetworkRules rules = NetworkRules.NONE;
     private long revision;
     private boolean changed;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -117,6 +122,8 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                                             Reason.INVALID,
                                             "cannot require credentials while there are no users; create a user first")
                                     : putPorts(offset, ports.close(close.ports()));
+                    case PutNetworkRules put -> putRules(offset, put.rules());
+                    case RemoveNetworkRules remove -> removeRules(offset, remove);
                     case OpenPorts open -> putPorts(offset, ports.open(open.ports()));
                     case UpgradeHash upgrade -> upgradeHash(offset, upgrade);
                     case RemoveUser remove -> removeUser(offset, remove);
@@ -189,6 +196,12 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                         "namespace '" + name + "' is the home of user '" + user.name() + "'");
             }
         }
+        for (NetworkRule rule : rules.all()) {
+            if (rule.namespace().equals(name)) {
+                return new Rejected(
+                        Reason.IN_USE, "a network rule uses the namespace: " + rule.describe());
+            }
+        }
         return storedNamespaces.remove(name) == null ? new NotFound() : recordChange(offset);
     }
 
@@ -202,6 +215,45 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
         return new Rejected(
                 Reason.LIMIT,
                 "the limit of " + AccessLimits.MAX_NAMESPACES + " namespaces is reached");
+    }
+
+    private AccessOutcome putRules(long offset, List<NetworkRule> added) {
+        for (NetworkRule rule : added) {
+            if (rule.role() == Role.ADMIN) {
+                return new Rejected(Reason.INVALID, "the role ADMIN always needs credentials");
+            }
+            if (!rule.namespace().equals(NamespaceName.DEFAULT)
+                    && !storedNamespaces.containsKey(rule.namespace())) {
+                return new Rejected(
+                        Reason.INVALID, "namespace '" + rule.namespace() + "' does not exist");
+            }
+        }
+        NetworkRules next;
+        try {
+            next = rules.with(added);
+        } catch (IllegalArgumentException invalid) {
+            return new Rejected(Reason.INVALID, String.valueOf(invalid.getMessage()));
+        }
+        if (next.all().size() > AccessLimits.MAX_NETWORK_RULES) {
+            return new Rejected(
+                    Reason.LIMIT,
+                    "the limit of " + AccessLimits.MAX_NETWORK_RULES + " network rules is reached");
+        }
+        rules = next;
+        return recordChange(offset);
+    }
+
+    /// A mistyped network is an error, because its rule would stay.
+    private AccessOutcome removeRules(long offset, RemoveNetworkRules remove) {
+        for (String network : remove.networks()) {
+            if (rules.without(remove.protocols(), List.of(network)).equals(rules)) {
+                return new Rejected(
+                        Reason.INVALID,
+                        "there is no rule for the network " + network + " on these listeners");
+            }
+        }
+        rules = rules.without(remove.protocols(), remove.networks());
+        return recordChange(offset);
     }
 
     private AccessOutcome putPorts(long offset, PortAuthPolicy newPorts) {
@@ -420,7 +472,7 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
     @Override
     public void publish(long appliedOffset) {
         if (changed) {
-            view = AccessView.of(revision, users, ports, storedNamespaces);
+            view = AccessView.of(revision, users, ports, storedNamespaces, rules);
             changed = false;
             listeners.forEach(Runnable::run);
         }
@@ -430,7 +482,8 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
     public void snapshot(SnapshotSink sink) {
         sink.write(
                 ByteBuffer.wrap(
-                        AccessSnapshotCodec.encode(revision, users, ports, storedNamespaces)));
+                        AccessSnapshotCodec.encode(
+                                revision, users, ports, storedNamespaces, rules)));
     }
 
     @Override
@@ -441,6 +494,7 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
                 AccessSnapshotCodec.decode(version, section, users, storedNamespaces);
         revision = metadata.revision();
         ports = metadata.ports();
+        rules = metadata.rules();
         changed = true;
     }
 
@@ -451,14 +505,14 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
 
     @Override
     public int writtenVersion() {
-        return AccessSnapshotCodec.writtenVersion(storedNamespaces);
+        return AccessSnapshotCodec.writtenVersion(storedNamespaces, rules);
     }
 
     /// Returns the FNV-1a hash of the snapshot.
     @Override
     public long digest() {
         long digest = 0xcbf29ce484222325L;
-        for (byte b : AccessSnapshotCodec.encode(revision, users, ports, storedNamespaces)) {
+        for (byte b : AccessSnapshotCodec.encode(revision, users, ports, storedNamespaces, rules)) {
             digest = (digest ^ (b & 0xff)) * 0x100000001b3L;
         }
         return digest;

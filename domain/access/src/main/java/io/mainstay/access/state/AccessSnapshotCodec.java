@@ -1,6 +1,7 @@
 package io.mainstay.access.state;
 
 import io.mainstay.access.api.AuthPort;
+import io.mainstay.access.api.NetworkRules;
 import io.mainstay.access.api.PortAuthPolicy;
 import io.mainstay.access.api.Quota;
 import io.mainstay.access.api.Role;
@@ -27,28 +28,36 @@ import java.util.TreeMap;
 /// namespace in name order, then `0`. It is written only if a namespace is stored, which every home
 /// other than `default` is.
 ///
+/// Version 7 ends with the network rules, and is written only if there are any.
+///
 /// Older versions are read but not written. Version 4 lacks [AuthPort#ZOOKEEPER], which is read as
 /// closed if all other ports were. Version 3 lacks ports: all are closed if users exist. Version 2
 /// also lacks tags, and version 1 also lacks namespaces.
 final class AccessSnapshotCodec {
 
-    static final int VERSION = 6;
+    static final int VERSION = 7;
 
     private static final int VERSION_WITHOUT_NAMESPACES = 5;
+    private static final int VERSION_WITHOUT_RULES = 6;
 
     private AccessSnapshotCodec() {}
 
     /// Returns the lowest version that can represent the state.
-    static int writtenVersion(SortedMap<String, Map<Quota, Long>> namespaces) {
-        return namespaces.isEmpty() ? VERSION_WITHOUT_NAMESPACES : VERSION;
+    static int writtenVersion(SortedMap<String, Map<Quota, Long>> namespaces, NetworkRules rules) {
+        if (!rules.all().isEmpty()) {
+            return VERSION;
+        }
+        return namespaces.isEmpty() ? VERSION_WITHOUT_NAMESPACES : VERSION_WITHOUT_RULES;
     }
 
     static byte[] encode(
             long revision,
             SortedMap<String, UserRecord> users,
             PortAuthPolicy ports,
-            SortedMap<String, Map<Quota, Long>> namespaces) {
-        boolean hasNamespaces = writtenVersion(namespaces) > VERSION_WITHOUT_NAMESPACES;
+            SortedMap<String, Map<Quota, Long>> namespaces,
+            NetworkRules rules) {
+        int version = writtenVersion(namespaces, rules);
+        boolean hasNamespaces = version > VERSION_WITHOUT_NAMESPACES;
         ByteArrayOutputStream out = new ByteArrayOutputStream(256);
         AccessFieldCodec.number(out, revision);
         for (UserRecord user : users.values()) {
@@ -83,11 +92,14 @@ final class AccessSnapshotCodec {
                     });
             out.write(0);
         }
+        if (version > VERSION_WITHOUT_RULES) {
+            AccessFieldCodec.rules(out, rules.all());
+        }
         return out.toByteArray();
     }
 
     /// The contents of a snapshot other than the users and namespaces.
-    record Metadata(long revision, PortAuthPolicy ports) {}
+    record Metadata(long revision, PortAuthPolicy ports, NetworkRules rules) {}
 
     /// Decodes a snapshot into `users` and `storedNamespaces`, which must be empty.
     static Metadata decode(
@@ -130,14 +142,19 @@ final class AccessSnapshotCodec {
         if (version <= 3) {
             return new Metadata(
                     revision,
-                    users.isEmpty() ? PortAuthPolicy.OPEN : PortAuthPolicy.OPEN.closeAll());
+                    users.isEmpty() ? PortAuthPolicy.OPEN : PortAuthPolicy.OPEN.closeAll(),
+                    NetworkRules.NONE);
         }
         PortAuthPolicy ports =
                 new PortAuthPolicy(AccessFieldCodec.ports(in), AccessFieldCodec.ports(in));
         while (version > VERSION_WITHOUT_NAMESPACES && in.get() != 0) {
             storedNamespaces.put(AccessFieldCodec.string(in), AccessFieldCodec.quotas(in));
         }
-        return new Metadata(revision, version == 4 ? withZooKeeper(ports) : ports);
+        NetworkRules rules =
+                version > VERSION_WITHOUT_RULES
+                        ? new NetworkRules(AccessFieldCodec.rules(in))
+                        : NetworkRules.NONE;
+        return new Metadata(revision, version == 4 ? withZooKeeper(ports) : ports, rules);
     }
 
     /// Adds the ZooKeeper port to a version 4 policy, so that a fully closed node stays fully

@@ -1,5 +1,6 @@
 package io.mainstay.access.view;
 
+import io.mainstay.access.api.NetworkRules;
 import io.mainstay.access.api.PortAuthPolicy;
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Quota;
@@ -24,16 +25,18 @@ public record AccessView(
         SortedMap<String, UserRecord> users,
         PortAuthPolicy ports,
         Map<String, Principal> tokens,
-        SortedMap<String, Map<Quota, Long>> namespaces) {
+        SortedMap<String, Map<Quota, Long>> namespaces,
+        NetworkRules rules) {
 
     public static final AccessView EMPTY =
-            of(0, new TreeMap<>(), PortAuthPolicy.OPEN, new TreeMap<>());
+            of(0, new TreeMap<>(), PortAuthPolicy.OPEN, new TreeMap<>(), NetworkRules.NONE);
 
     public static AccessView of(
             long revision,
             SortedMap<String, UserRecord> users,
             PortAuthPolicy ports,
-            SortedMap<String, Map<Quota, Long>> namespaces) {
+            SortedMap<String, Map<Quota, Long>> namespaces,
+            NetworkRules rules) {
         Map<String, Principal> tokens = new HashMap<>();
         for (UserRecord user : users.values()) {
             Principal principal = user.principal();
@@ -44,7 +47,8 @@ public record AccessView(
                 Collections.unmodifiableSortedMap(new TreeMap<>(users)),
                 ports,
                 Collections.unmodifiableMap(tokens),
-                Collections.unmodifiableSortedMap(new TreeMap<>(namespaces)));
+                Collections.unmodifiableSortedMap(new TreeMap<>(namespaces)),
+                rules);
     }
 
     /// Returns the public view of a user, without secrets.

@@ -11,6 +11,8 @@ import io.mainstay.access.api.AccessOutcome.NotFound;
 import io.mainstay.access.api.AccessOutcome.Reason;
 import io.mainstay.access.api.AccessOutcome.Rejected;
 import io.mainstay.access.api.AuthPort;
+import io.mainstay.access.api.ClientProtocol;
+import io.mainstay.access.api.NetworkRule;
 import io.mainstay.access.api.PortAuthPolicy;
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Quota;
@@ -497,5 +499,37 @@ class AccessMachineTest {
                                 AccessCommandCodec.decode(
                                         1, ByteBuffer.wrap(new byte[] {2, 127, 127, 1})))
                 .hasMessageContaining("32639 bytes, remaining 1");
+    }
+
+    @Test
+    void networkRulesSurviveASnapshotAndKeepTheirNamespace() {
+        AccessMachine machine = new AccessMachine();
+        NetworkRule rule =
+                new NetworkRule(ClientProtocol.KAFKA, "10.1.0.0/16", Role.SERVICE, "team-a");
+        AccessCommand put = new AccessCommand.PutNetworkRules(List.of(rule));
+        assertThat(apply(machine, put)).isInstanceOf(AccessOutcome.Rejected.class);
+        apply(machine, new AccessCommand.CreateOrUpdateNamespace("team-a", Map.of()));
+        apply(machine, put);
+        apply(machine, put);
+
+        assertThat(restored(machine).view().rules().all()).containsExactly(rule);
+        List<ClientProtocol> kafka = List.of(ClientProtocol.KAFKA);
+        for (AccessCommand rejected :
+                List.of(
+                        new AccessCommand.RemoveNamespace("team-a"),
+                        new AccessCommand.RemoveNetworkRules(kafka, List.of("10.2.0.0/16")),
+                        new AccessCommand.PutNetworkRules(
+                                List.of(
+                                        new NetworkRule(
+                                                ClientProtocol.HTTP,
+                                                "10.1.0.0/16",
+                                                Role.ADMIN,
+                                                "default"))))) {
+            assertThat(apply(machine, rejected)).isInstanceOf(AccessOutcome.Rejected.class);
+        }
+
+        apply(machine, new AccessCommand.RemoveNetworkRules(kafka, List.of()));
+        assertThat(machine.view().rules().all()).isEmpty();
+        assertThat(machine.writtenVersion()).isLessThan(machine.snapshotVersion());
     }
 }

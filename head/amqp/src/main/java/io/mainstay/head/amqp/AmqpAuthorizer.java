@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// to the event loop.
 ///
 /// A node without users allows everything. An ADMIN has full access to any virtual host where it
-/// has no explicit permission entry.
+/// has no explicit permission entry. A client that a network rule admits has full access to the
+/// virtual host of the rule's namespace, and none to others.
 final class AmqpAuthorizer {
 
     /// The name that RabbitMQ uses for the default exchange in permission checks.
@@ -67,6 +68,10 @@ final class AmqpAuthorizer {
         return currentUser() != null;
     }
 
+    boolean isRevokedNetworkClient() {
+        return loginUser.networkClient() != null && !userExists();
+    }
+
     /// Whether the user may publish with another user's `user_id`.
     boolean canImpersonate() {
         Principal current = currentUser();
@@ -81,7 +86,9 @@ final class AmqpAuthorizer {
                 || !Authorizer.authorize(current, Action.MESSAGE, vhostResource).isAllowed()) {
             return false;
         }
-        if (hasFullAccess(view) || view.permission(current.name(), vhost) != null) {
+        if (hasFullAccess(view)
+                || (current.networkClient() == null
+                        && view.permission(current.name(), vhost) != null)) {
             return true;
         }
         AuditLog.denied(current.name(), "access to " + vhostResource, "no permission");
@@ -153,6 +160,9 @@ final class AmqpAuthorizer {
 
     private boolean hasFullAccess(TopologyView view) {
         Principal current = currentUser();
+        if (current != null && current.networkClient() != null) {
+            return vhost.equals(current.openVhost());
+        }
         return current != null
                 && (authDisabled
                         || (Authorizer.isAllowed(current, Action.BYPASS_ACLS, vhostResource)

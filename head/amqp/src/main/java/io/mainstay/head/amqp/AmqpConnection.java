@@ -524,4 +524,16 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
             running.onAlarmChanged();
         }
     }
+
+    void closeIfNetworkRuleRemoved() {
+        if (running != null
+                && phase == Phase.RUNNING
+                && running.authorizer().isRevokedNetworkClient()) {
+            close(
+                    ReplyCode.CONNECTION_FORCED,
+                    "CONNECTION_FORCED - access without credentials was closed for this network",
+                    0);
+            scheduleIteration();
+        }
+    }
 }

@@ -6,12 +6,14 @@ import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.AmqpMethod;
 import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.ReplyCode;
+import io.mainstay.head.base.CertificateName;
+import io.mainstay.head.base.ClientLogin;
+import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.message.FieldTable;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.handler.ssl.SslHandler;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,6 +22,9 @@ import org.slf4j.LoggerFactory;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+
+import javax.net.ssl.SSLSession;
+import javax.security.auth.x500.X500Principal;
 
 /// Runs the connection handshake, from the protocol header to `connection.open-ok`. Confined to the
 /// event loop.
@@ -125,17 +130,20 @@ final class AmqpHandshake {
                 shared.authenticator(),
                 shared.config().loopbackUsers(),
                 loopback,
-                certificateName(channel));
+                certificateName(channel),
+                new ClientLogin(shared.authenticator(), channel.remoteAddress(), null));
     }
 
     /// Returns the user name in the client certificate that TLS verified, or `null` if there is
     /// none.
     private @Nullable String certificateName(Channel channel) {
         AmqpHeadConfig.Tls config = shared.config().tls();
-        SslHandler ssl = channel.pipeline().get(SslHandler.class);
-        return ssl == null || config == null || config.clients() == null
-                ? null
-                : CertificateUserName.of(ssl.engine().getSession(), config.clients().name());
+        SSLSession session = TcpServer.tlsSession(channel);
+        if (session == null || config == null || config.clients() == null) {
+            return null;
+        }
+        X500Principal subject = CertificateName.subject(session);
+        return subject == null ? null : config.clients().name().of(subject);
     }
 
     void onMethod(AmqpMethod method) throws AmqpException {

@@ -128,6 +128,11 @@ public final class AmqpHead implements Head {
         return endpoints.getFirst().port();
     }
 
+    /// Closes the connections that no network rule admits any longer. Any thread.
+    void closeRevokedNetworkClients() {
+        server.forEachConnection(AmqpConnection::closeIfNetworkRuleRemoved);
+    }
+
     /// The number of open sockets.
     public int connections() {
         return server.connectionCount();

@@ -1,6 +1,7 @@
 package io.mainstay.head.amqp;
 
 import io.mainstay.common.Check;
+import io.mainstay.head.base.CertificateName;
 
 import org.jspecify.annotations.Nullable;
 
@@ -83,14 +84,5 @@ public record AmqpHeadConfig(
     /// @param ca PEM file with the CA certificates that sign client certificates
     /// @param required whether the TLS handshake rejects clients without a certificate
     /// @param name the part of the certificate that is used as the user name
-    public record ClientCertificates(Path ca, boolean required, LoginName name) {}
-
-    /// RabbitMQ's `ssl_cert_login_from`.
-    public enum LoginName {
-        /// The whole subject in RFC 4514 format, such as `CN=orders,O=Shop`. This is RabbitMQ's
-        /// default.
-        DISTINGUISHED_NAME,
-        /// The common name in the subject, as in `orders`.
-        COMMON_NAME
-    }
+    public record ClientCertificates(Path ca, boolean required, CertificateName name) {}
 }

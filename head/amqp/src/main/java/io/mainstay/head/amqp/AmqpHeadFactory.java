@@ -1,19 +1,21 @@
 package io.mainstay.head.amqp;
 
 import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.common.FencingTokenValidator;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.head.amqp.AmqpHeadConfig.ClientCertificates;
-import io.mainstay.head.amqp.AmqpHeadConfig.LoginName;
+import io.mainstay.head.base.CertificateName;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.base.TlsKeyFiles;
+import io.mainstay.head.base.TlsSettings;
 import io.mainstay.messaging.api.HalfMessageStore;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.PublishAlarm;
@@ -51,17 +53,17 @@ public final class AmqpHeadFactory implements HeadFactory {
                         Type.CERTIFICATE,
                         CLIENT_CA,
                         "",
-                        "PEM file with the CA certificates that sign AMQP client certificates. Enables the EXTERNAL mechanism."),
+                        "PEM file with the CA certificates that sign AMQP client certificates. Enables the EXTERNAL mechanism, and replaces tls.client-ca on this port."),
                 Setting.choice(
                         "amqps.client-certificate",
                         "optional",
                         List.of("optional", "required"),
-                        "Whether AMQP clients must present a certificate when amqps.client-ca is set."),
+                        "Whether AMQP clients must present a certificate when amqps.client-ca or tls.client-ca is set."),
                 Setting.choice(
                         "amqps.login-from",
                         "distinguished-name",
                         List.of("distinguished-name", "common-name"),
-                        "Part of the client certificate that is used as the user name with the EXTERNAL mechanism."),
+                        "Part of the client certificate that is used as the user name with the EXTERNAL mechanism; applies to amqps.client-ca."),
                 Setting.number(
                         "amqp.message-max-bytes",
                         "16MiB",
@@ -117,25 +119,32 @@ public final class AmqpHeadFactory implements HeadFactory {
     @Override
     public Head start(HeadContext context) throws IOException {
         SettingValues values = context.settings();
-        return AmqpHead.start(
-                new AmqpHeadConfig(
-                        context.host(),
-                        PLAIN.isEnabled(values) ? PLAIN.port(values) : AmqpHeadConfig.NO_PORT,
-                        tlsConfig(context),
-                        values.intValue("amqp.message-max-bytes"),
-                        values.intValue("amqp.max-connections"),
-                        values.intValue("amqp.channel-max"),
-                        values.number("amqp.transaction-max-bytes"),
-                        Set.copyOf(values.list("amqp.loopback-users")),
-                        context.node().id()),
-                context.services().get(Messaging.class),
-                context.authenticator(),
-                context.platform(),
-                context.services().get(PublishAlarm.class),
-                context.services()
-                        .find(FencingTokenValidator.class)
-                        .orElse(FencingTokenValidator.NONE),
-                context.services().find(HalfMessageStore.class).orElse(HalfMessageStore.NONE));
+        AmqpHead head =
+                AmqpHead.start(
+                        new AmqpHeadConfig(
+                                context.host(),
+                                PLAIN.isEnabled(values)
+                                        ? PLAIN.port(values)
+                                        : AmqpHeadConfig.NO_PORT,
+                                tlsConfig(context),
+                                values.intValue("amqp.message-max-bytes"),
+                                values.intValue("amqp.max-connections"),
+                                values.intValue("amqp.channel-max"),
+                                values.number("amqp.transaction-max-bytes"),
+                                Set.copyOf(values.list("amqp.loopback-users")),
+                                context.node().id()),
+                        context.services().get(Messaging.class),
+                        context.authenticator(ClientProtocol.AMQP),
+                        context.platform(),
+                        context.services().get(PublishAlarm.class),
+                        context.services()
+                                .find(FencingTokenValidator.class)
+                                .orElse(FencingTokenValidator.NONE),
+                        context.services()
+                                .find(HalfMessageStore.class)
+                                .orElse(HalfMessageStore.NONE));
+        context.services().get(AccessControl.class).onChange(head::closeRevokedNetworkClients);
+        return head;
     }
 
     private static AmqpHeadConfig.@Nullable Tls tlsConfig(HeadContext context) {
@@ -151,14 +160,14 @@ public final class AmqpHeadFactory implements HeadFactory {
     }
 
     private static @Nullable ClientCertificates clientCertificateConfig(SettingValues values) {
-        Path ca = values.path(CLIENT_CA).orElse(null);
+        Path own = values.path(CLIENT_CA).orElse(null);
+        Path ca = own == null ? TlsSettings.clientCa(values) : own;
+        String loginFrom = own == null ? TlsSettings.LOGIN_FROM.key() : "amqps.login-from";
         return ca == null
                 ? null
                 : new ClientCertificates(
                         ca,
                         values.text("amqps.client-certificate").equals("required"),
-                        values.text("amqps.login-from").equals("common-name")
-                                ? LoginName.COMMON_NAME
-                                : LoginName.DISTINGUISHED_NAME);
+                        CertificateName.parse(values.text(loginFrom)));
     }
 }

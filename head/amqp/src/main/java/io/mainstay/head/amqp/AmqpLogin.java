@@ -4,6 +4,7 @@ import io.mainstay.access.api.Principal;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.ClientLogin;
 
 import org.jspecify.annotations.Nullable;
 
@@ -16,9 +17,15 @@ import java.util.function.Consumer;
 /// While no users exist, only guest with the password guest can log in, only from localhost, and
 /// with all permissions. Otherwise the user database decides, and the loopback users (guest by
 /// default) remain restricted to localhost.
+///
+/// AMQP clients always send credentials, by default guest's. These therefore stand for "none" where
+/// a network rule admits the client, unless they log in as the stored guest.
 final class AmqpLogin {
 
     static final String GUEST = "guest";
+
+    private static final AuthCredentials DEFAULT_CREDENTIALS =
+            new AuthCredentials.Basic(GUEST, GUEST);
 
     /// The result of a login attempt.
     sealed interface Outcome {
@@ -33,6 +40,7 @@ final class AmqpLogin {
     private final Set<String> loopbackUsers;
     private final boolean loopback;
     private final @Nullable String certificateName;
+    private final ClientLogin client;
 
     /// @param loopbackUsers users that may connect from localhost only
     /// @param loopback whether the client connects from localhost
@@ -42,7 +50,9 @@ final class AmqpLogin {
             Authenticator authenticator,
             Set<String> loopbackUsers,
             boolean loopback,
-            @Nullable String certificateName) {
+            @Nullable String certificateName,
+            ClientLogin client) {
+        this.client = client;
         this.authenticator = authenticator;
         this.loopbackUsers = loopbackUsers;
         this.loopback = loopback;
@@ -58,7 +68,7 @@ final class AmqpLogin {
     void authenticate(String mechanism, byte[] response, Consumer<Outcome> done) {
         AuthCredentials credentials = parseCredentials(mechanism, response);
         if (credentials == null) {
-            done.accept(new Outcome.Rejected("missing or malformed credentials"));
+            reject("missing or malformed credentials", done);
         } else {
             authenticate(credentials, done);
         }
@@ -71,35 +81,40 @@ final class AmqpLogin {
             case AmqpSaslParser.EXTERNAL ->
                     certificateName == null
                             ? null
-                            : new AuthCredentials.Certificate(certificateName);
+                            : new AuthCredentials.VerifiedName(certificateName);
             default -> null;
         };
     }
 
     void authenticate(AuthCredentials credentials, Consumer<Outcome> done) {
         String name = userName(credentials);
-        if (!loopback && (loopbackUsers.contains(name) || !authenticator.isRequired())) {
-            done.accept(new Outcome.Rejected(name + " may connect from localhost only"));
-            return;
-        }
-        if (!authenticator.isRequired()) {
-            boolean guest =
-                    credentials instanceof AuthCredentials.Basic(String user, String password)
-                            && user.equals(GUEST)
-                            && password.equals(GUEST);
-            done.accept(
-                    guest
-                            ? new Outcome.Granted(new Principal(GUEST, Principal.ANONYMOUS.role()))
-                            : new Outcome.Rejected(
-                                    "no users exist, so only guest with the password guest can log in"));
-            return;
-        }
-        AuthResult cached = authenticator.checkFast(credentials);
-        if (cached instanceof AuthResult.NeedsFullCheck) {
-            authenticator.check(credentials, verdict -> done.accept(toOutcome(verdict)));
+        boolean isLocalOnly =
+                !loopback && (loopbackUsers.contains(name) || !authenticator.isRequired());
+        boolean isDefault = credentials.equals(DEFAULT_CREDENTIALS);
+        Principal admitted = isDefault && authenticator.isRequired() ? client.networkUser() : null;
+        if (admitted != null && isLocalOnly) {
+            done.accept(new Outcome.Granted(admitted));
+        } else if (admitted != null) {
+            client.verify(
+                    credentials,
+                    verdict ->
+                            done.accept(
+                                    verdict instanceof AuthResult.Denied
+                                            ? new Outcome.Granted(admitted)
+                                            : toOutcome(verdict)));
+        } else if (isLocalOnly) {
+            reject(name + " may connect from localhost only", done);
+        } else if (authenticator.isRequired()) {
+            client.authenticate(credentials, verdict -> done.accept(toOutcome(verdict)));
+        } else if (isDefault) {
+            done.accept(new Outcome.Granted(new Principal(GUEST, Principal.ANONYMOUS.role())));
         } else {
-            done.accept(toOutcome(cached));
+            reject("no users exist, so only guest with the password guest can log in", done);
         }
+    }
+
+    private void reject(String reason, Consumer<Outcome> done) {
+        client.reject(() -> done.accept(new Outcome.Rejected(reason)));
     }
 
     private static Outcome toOutcome(AuthResult verdict) {
@@ -114,7 +129,7 @@ final class AmqpLogin {
     static String userName(AuthCredentials credentials) {
         return switch (credentials) {
             case AuthCredentials.Basic(String user, String password) -> user;
-            case AuthCredentials.Certificate(String name) -> name;
+            case AuthCredentials.VerifiedName(String name) -> name;
             case AuthCredentials.Bearer _ -> "";
         };
     }

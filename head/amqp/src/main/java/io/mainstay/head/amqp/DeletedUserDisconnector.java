@@ -1,6 +1,7 @@
 package io.mainstay.head.amqp;
 
 import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.NetworkClient;
 import io.mainstay.access.api.UserInfo;
 import io.mainstay.messaging.api.ClientConnections;
 import io.mainstay.messaging.api.ClientConnections.ClientConnection;
@@ -48,7 +49,9 @@ final class DeletedUserDisconnector {
         for (ClientConnection connection : clients.connections()) {
             String user = connection.info().user();
             Long createdMs = createdMsByUser.get(user);
+            boolean isNetworkClient = user.equals(NetworkClient.NAME) && !before.containsKey(user);
             if (isAnyDeleted
+                    && !isNetworkClient
                     && (createdMs == null
                             || !createdMs.equals(before.getOrDefault(user, createdMs)))) {
                 connection.close("user '%s' is deleted".formatted(user));

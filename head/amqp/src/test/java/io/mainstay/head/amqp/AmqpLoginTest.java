@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Role;
-import io.mainstay.head.amqp.AmqpHeadConfig.LoginName;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.CertificateName;
+import io.mainstay.head.base.ClientLogin;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -43,10 +44,23 @@ class AmqpLoginTest {
                 }
             };
 
+    private static AmqpLogin newLogin(
+            Authenticator users,
+            Set<String> loopbackUsers,
+            boolean loopback,
+            @Nullable String certificateName) {
+        return new AmqpLogin(
+                users,
+                loopbackUsers,
+                loopback,
+                certificateName,
+                new ClientLogin(users, null, null));
+    }
+
     private static AmqpLogin.Outcome login(
             Authenticator users, boolean loopback, String mechanism, String response) {
         List<AmqpLogin.Outcome> outcomes = new ArrayList<>();
-        new AmqpLogin(users, AmqpHeadConfig.LOOPBACK_USERS, loopback, "CN=orders")
+        newLogin(users, AmqpHeadConfig.LOOPBACK_USERS, loopback, "CN=orders")
                 .authenticate(mechanism, response.getBytes(StandardCharsets.UTF_8), outcomes::add);
         assertThat(outcomes).hasSize(1);
         return outcomes.getFirst();
@@ -74,7 +88,7 @@ class AmqpLoginTest {
     @Test
     void loopbackUsersAreConfigurable() {
         for (boolean restricted : new boolean[] {false, true}) {
-            new AmqpLogin(ACCEPT_ALL, restricted ? Set.of("app") : Set.of(), false, null)
+            newLogin(ACCEPT_ALL, restricted ? Set.of("app") : Set.of(), false, null)
                     .authenticate(
                             AmqpSaslParser.PLAIN,
                             "\0app\0secret".getBytes(StandardCharsets.UTF_8),
@@ -83,7 +97,7 @@ class AmqpLoginTest {
                                             .isEqualTo(!restricted));
         }
         // Without users, remote clients are rejected regardless of the setting.
-        new AmqpLogin(Authenticator.allowAll(), Set.of(), false, null)
+        newLogin(Authenticator.allowAll(), Set.of(), false, null)
                 .authenticate(
                         AmqpSaslParser.PLAIN,
                         "\0guest\0guest".getBytes(StandardCharsets.UTF_8),
@@ -105,7 +119,7 @@ class AmqpLoginTest {
                 .isEqualTo("CN=orders");
         assertThat(loggedInUser(ACCEPT_ALL, false, AmqpSaslParser.EXTERNAL, "somebody"))
                 .isEqualTo("CN=orders");
-        AmqpLogin without = new AmqpLogin(ACCEPT_ALL, Set.of(), true, null);
+        AmqpLogin without = newLogin(ACCEPT_ALL, Set.of(), true, null);
         assertThat(without.mechanisms()).isEqualTo("PLAIN AMQPLAIN");
         without.authenticate(
                 AmqpSaslParser.EXTERNAL,
@@ -126,12 +140,10 @@ class AmqpLoginTest {
     void certificateNamesUseTheRabbitMqFormat() {
         X500Principal subject =
                 new X500Principal("EMAILADDRESS=a@shop.example, CN=or\\,ders, OU=Sales, O=Shop");
-        assertThat(CertificateUserName.of(subject, LoginName.DISTINGUISHED_NAME))
+        assertThat(CertificateName.DISTINGUISHED_NAME.of(subject))
                 .isEqualTo("EMAILADDRESS=a@shop.example,CN=or\\,ders,OU=Sales,O=Shop");
-        assertThat(CertificateUserName.of(subject, LoginName.COMMON_NAME)).isEqualTo("or,ders");
-        assertThat(CertificateUserName.of(new X500Principal("O=Shop"), LoginName.COMMON_NAME))
-                .isNull();
-        assertThat(CertificateUserName.of(new X500Principal(""), LoginName.DISTINGUISHED_NAME))
-                .isNull();
+        assertThat(CertificateName.COMMON_NAME.of(subject)).isEqualTo("or,ders");
+        assertThat(CertificateName.COMMON_NAME.of(new X500Principal("O=Shop"))).isNull();
+        assertThat(CertificateName.DISTINGUISHED_NAME.of(new X500Principal(""))).isNull();
     }
 }

@@ -1,6 +1,7 @@
 package io.mainstay.head.base;
 
 import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.NetworkClient;
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.UserInfo;
 import io.mainstay.access.api.VerificationResult;
@@ -17,10 +18,14 @@ import java.util.function.Consumer;
 ///
 /// @param alwaysRequired requires credentials even without users, for a node that other machines
 ///     can reach
-public record AccessAuthenticator(AccessControl access, boolean alwaysRequired)
+public record AccessAuthenticator(AccessControl access, boolean alwaysRequired, LoginPolicy policy)
         implements Authenticator {
 
     private static final AuthResult GRANTED_ANONYMOUS = new AuthResult.Granted(Principal.ANONYMOUS);
+
+    public AccessAuthenticator(AccessControl access, boolean alwaysRequired) {
+        this(access, alwaysRequired, LoginPolicy.NONE);
+    }
 
     @Override
     public boolean isRequired() {
@@ -36,6 +41,11 @@ public record AccessAuthenticator(AccessControl access, boolean alwaysRequired)
     public @Nullable Principal refresh(Principal previous) {
         if (!isRequired()) {
             return previous;
+        }
+        NetworkClient client = previous.networkClient();
+        if (client != null) {
+            Principal admitted = access.admit(client);
+            return admitted != null && admitted.home().equals(previous.home()) ? admitted : null;
         }
         Principal current = access.user(previous.name()).map(UserInfo::principal).orElse(null);
         // Only AMQP's initial guest has a name without being stored. It becomes the stored guest.
@@ -55,7 +65,7 @@ public record AccessAuthenticator(AccessControl access, boolean alwaysRequired)
             case AuthCredentials.Basic(String user, String password) ->
                     toAuthResult(access.checkCachedPassword(user, password));
             case AuthCredentials.Bearer(String token) -> toAuthResult(access.checkToken(token));
-            case AuthCredentials.Certificate(String name) ->
+            case AuthCredentials.VerifiedName(String name) ->
                     access.user(name)
                             .map(AccessAuthenticator::granted)
                             .orElseGet(AuthResult.Denied::new);
@@ -70,7 +80,7 @@ public record AccessAuthenticator(AccessControl access, boolean alwaysRequired)
                             user,
                             password,
                             verification -> done.accept(toAuthResult(verification)));
-            case AuthCredentials.Bearer _, AuthCredentials.Certificate _ ->
+            case AuthCredentials.Bearer _, AuthCredentials.VerifiedName _ ->
                     done.accept(checkFast(credentials));
         }
     }

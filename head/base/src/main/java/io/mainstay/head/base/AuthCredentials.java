@@ -30,8 +30,8 @@ public sealed interface AuthCredentials {
         }
     }
 
-    /// The common name of a client certificate that TLS has verified.
-    record Certificate(String name) implements AuthCredentials {}
+    /// A user name from a client certificate or a JWT that has been verified.
+    record VerifiedName(String name) implements AuthCredentials {}
 
     /// Parses an `Authorization` header. Returns `null` if it is absent or malformed or uses
     /// another scheme.

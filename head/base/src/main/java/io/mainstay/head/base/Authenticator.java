@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.function.Consumer;
 
-/// Authenticates clients. The component that stores the users implements it, and heads call it for
-/// each request.
+/// Verifies credentials. The component that stores the users implements it, and heads call it
+/// through a [ClientLogin].
 public interface Authenticator {
 
     /// Returns whether a request without credentials is rejected. False on a loopback node without
@@ -25,6 +25,11 @@ public interface Authenticator {
     /// loops, and needed only after [#revision] has increased.
     default @Nullable Principal refresh(Principal previous) {
         return previous;
+    }
+
+    /// Returns the rules for certificates, networks and failed logins.
+    default LoginPolicy policy() {
+        return LoginPolicy.NONE;
     }
 
     /// Authenticates without expensive work. Called on the event loop for each request, so it must

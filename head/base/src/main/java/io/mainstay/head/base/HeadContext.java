@@ -1,5 +1,7 @@
 package io.mainstay.head.base;
 
+import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.setting.SettingValues;
@@ -18,7 +20,7 @@ import java.util.function.Supplier;
 /// @param host the address to bind
 /// @param loopback whether only this machine can reach the node
 /// @param tls the certificate and key for all ports, or `null` if TLS is off
-/// @param authenticator authenticates clients
+/// @param logins the login rules of each protocol
 /// @param services the services that domains and other heads provide
 /// @param endpoints the current endpoints of all heads
 /// @param meters the registry for the head's metrics
@@ -31,7 +33,7 @@ public record HeadContext(
         boolean loopback,
         @Nullable TlsKeyFiles tls,
         Platform platform,
-        Authenticator authenticator,
+        LoginPolicies logins,
         NodeServices services,
         Supplier<List<Endpoint>> endpoints,
         MetricRegistry meters,
@@ -41,6 +43,12 @@ public record HeadContext(
     /// @param cluster the cluster id
     /// @param version the Mainstay version
     public record NodeIdentity(String id, String cluster, String version) {}
+
+    /// Returns the authenticator for the ports of a protocol.
+    public Authenticator authenticator(ClientProtocol protocol) {
+        return new AccessAuthenticator(
+                services.get(AccessControl.class), !loopback, logins.of(protocol));
+    }
 
     /// Returns the URL of the named port, or an empty string if it is not open now.
     public String address(String port) {

@@ -2,6 +2,7 @@ package io.mainstay.head.base;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AuthPort;
+import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.access.api.Principal;
 
 import org.jspecify.annotations.Nullable;
@@ -18,17 +19,42 @@ import java.util.function.Consumer;
 ///     required: true if an authenticated caller gets more permissions, false for stock clients,
 ///     which always send credentials
 public record PortAuthenticator(
-        Authenticator delegate, BooleanSupplier authRequired, boolean checksOptionalCredentials)
+        Authenticator delegate,
+        BooleanSupplier authRequired,
+        boolean checksOptionalCredentials,
+        LoginPolicy policy)
         implements Authenticator {
+
+    public PortAuthenticator(
+            Authenticator delegate,
+            BooleanSupplier authRequired,
+            boolean checksOptionalCredentials) {
+        this(delegate, authRequired, checksOptionalCredentials, delegate.policy());
+    }
 
     /// Returns the authenticator for a port that has its own authentication policy, see
     /// [io.mainstay.access.api.PortAuthPolicy].
-    public static Authenticator of(HeadContext context, AuthPort port) {
+    public static PortAuthenticator of(HeadContext context, AuthPort port) {
         AccessControl access = context.services().get(AccessControl.class);
         return new PortAuthenticator(
-                context.authenticator(),
+                context.authenticator(protocol(port)),
                 () -> !context.loopback() || access.portPolicy().closed().contains(port),
                 false);
+    }
+
+    private static ClientProtocol protocol(AuthPort port) {
+        return switch (port) {
+            case EUREKA -> ClientProtocol.EUREKA;
+            case GRPC -> ClientProtocol.GRPC;
+            case HTTP -> ClientProtocol.HTTP;
+            case ZOOKEEPER -> ClientProtocol.ZOOKEEPER;
+        };
+    }
+
+    /// Returns a copy for a port whose client certificates do not log in.
+    public PortAuthenticator withoutCertificates() {
+        return new PortAuthenticator(
+                delegate, authRequired, checksOptionalCredentials, policy.withoutCertificates());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.mainstay.head.base;
 
 import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.NetworkRule;
 import io.mainstay.access.api.UserInfo;
 import io.mainstay.platform.Disk;
 import io.mainstay.platform.Platform;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /// Reports the users that have a problem: in the log, and in a file for `doctor`, which has no
@@ -20,20 +22,39 @@ public final class UserWarningFile {
 
     /// @param file a file in the data directory with one name per line. It exists only while there
     ///     are any.
-    public record Warning(String file, Predicate<UserInfo> appliesTo, String problem, String fix) {
+    public record Warning(
+            String file, Function<AccessControl, List<String>> names, String problem, String fix) {
+
+        public static Warning ofUsers(
+                String file, Predicate<UserInfo> appliesTo, String problem, String fix) {
+            return new Warning(
+                    file,
+                    access ->
+                            access.users().stream().filter(appliesTo).map(UserInfo::name).toList(),
+                    problem,
+                    fix);
+        }
 
         public List<String> userNames(AccessControl access) {
-            return access.users().stream().filter(appliesTo).map(UserInfo::name).toList();
+            return names.apply(access);
         }
     }
 
     /// Releases before 0.3.0 let these users read znodes and use locks in `default`.
     public static final Warning NO_RIGHTS_IN_HOME =
-            new Warning(
+            Warning.ofUsers(
                     "users-without-home.txt",
                     UserInfo::lacksRightsInHome,
                     "Users have no rights in their home namespace, so they cannot use topics, znodes, locks, counters or transactions",
                     "to keep using the data in 'default', add it with 'mainstay user update NAME --namespace default --namespace TEAM'; for a namespace of its own, run 'mainstay user update NAME --home TEAM' once the upgrade is finalized");
+
+    /// Lists the network rules, whose clients are the anonymous user.
+    public static final Warning OPEN_NETWORKS =
+            new Warning(
+                    "network-rules.txt",
+                    access -> access.networkRules().stream().map(NetworkRule::describe).toList(),
+                    "Clients need no credentials",
+                    "give them credentials, then run 'mainstay access close'");
 
     private static final Logger LOG = LoggerFactory.getLogger(UserWarningFile.class);
 

@@ -1,5 +1,6 @@
 package io.mainstay.head.dtm;
 
+import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
@@ -10,6 +11,7 @@ import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.base.TlsKeyMaterial.InvalidFileException;
+import io.mainstay.head.base.TlsSettings;
 import io.mainstay.head.web.WebServer;
 import io.mainstay.head.web.WebServerConfig;
 import io.mainstay.messaging.api.Messaging;
@@ -77,12 +79,13 @@ public final class DtmGrpcHeadFactory implements HeadFactory {
                 context.services().get(GlobalTransactionCoordinator.class);
         QueueBranchAuthorizer authorizer =
                 new QueueBranchAuthorizer(
-                        context.authenticator(), () -> messaging.topology().view());
+                        context.authenticator(ClientProtocol.DTM),
+                        () -> messaging.topology().view());
         DtmGrpcRouter router =
                 new DtmGrpcRouter(
                         new DtmTransactionHandler(transactions, authorizer),
                         new MessageTopicCalls(transactions.topics(), authorizer),
-                        context.authenticator(),
+                        context.authenticator(ClientProtocol.DTM),
                         context.settings().intValue(WebServerConfig.BODY_MAX_BYTES.key()));
         Running running = new Running(new ArrayList<>(), new ArrayList<>());
         try {
@@ -114,9 +117,8 @@ public final class DtmGrpcHeadFactory implements HeadFactory {
         TlsKeyFiles tls = headPort.acceptsPlaintext(context.settings()) ? null : context.tls();
         try {
             if (tls != null) {
-                options.setSsl(true)
-                        .setUseAlpn(true)
-                        .setKeyCertOptions(WebServer.keyCertOptions(tls));
+                WebServer.enableTls(
+                        options.setUseAlpn(true), tls, TlsSettings.clientCa(context.settings()));
             }
             HttpServer server =
                     context.services()

@@ -1,5 +1,6 @@
 package io.mainstay.head.dtm;
 
+import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
@@ -104,7 +105,8 @@ public final class DtmHeadFactory implements HeadFactory {
         Messaging messaging = context.services().get(Messaging.class);
         QueueBranchAuthorizer authorizer =
                 new QueueBranchAuthorizer(
-                        context.authenticator(), () -> messaging.topology().view());
+                        context.authenticator(ClientProtocol.DTM),
+                        () -> messaging.topology().view());
         DtmTransactionHandler handler = new DtmTransactionHandler(transactions, authorizer);
         routes.addAll(
                 new DtmCalls(transactions, handler, context.node().version(), node::metrics)
@@ -117,7 +119,11 @@ public final class DtmHeadFactory implements HeadFactory {
                 WebServer.start(
                         context.services().get(Vertx.class),
                         web,
-                        new DtmRouter(routes, context.authenticator(), context.loopback(), web));
+                        new DtmRouter(
+                                routes,
+                                context.authenticator(ClientProtocol.DTM),
+                                context.loopback(),
+                                web));
         return new DtmHead(server, web.endpoint(server.port()));
     }
 }

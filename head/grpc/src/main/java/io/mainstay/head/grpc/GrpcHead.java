@@ -21,6 +21,7 @@ import io.mainstay.registry.push.PushEngine;
 import io.mainstay.registry.session.RegistrySessionManager;
 import io.mainstay.registry.v1.ClientFrame;
 import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContextBuilder;
 
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -131,14 +133,16 @@ public final class GrpcHead implements Head {
                 config.port(),
                 config.certificate() == null || config.key() == null
                         ? null
-                        : new TlsKeyFiles(config.certificate(), config.key()));
+                        : new TlsKeyFiles(config.certificate(), config.key()),
+                config.clientCa());
         return head;
     }
 
     /// Opens a port, and closes the whole head if that fails.
     ///
     /// @param tls `null` for plaintext
-    void listen(String id, String host, int port, @Nullable TlsKeyFiles tls)
+    void listen(
+            String id, String host, int port, @Nullable TlsKeyFiles tls, @Nullable Path clientCa)
             throws PortUnavailableException {
         NettyServerBuilder builder =
                 NettyServerBuilder.forAddress(new InetSocketAddress(host, port))
@@ -155,10 +159,11 @@ public final class GrpcHead implements Head {
         try {
             if (tls != null) {
                 TlsKeyMaterial keys = TlsKeyMaterial.read("certificate", "key", tls);
-                builder.sslContext(
-                        GrpcSslContexts.configure(
-                                        SslContextBuilder.forServer(keys.key(), keys.chain()))
-                                .build());
+                SslContextBuilder ssl = SslContextBuilder.forServer(keys.key(), keys.chain());
+                if (clientCa != null) {
+                    ssl.trustManager(clientCa.toFile()).clientAuth(ClientAuth.OPTIONAL);
+                }
+                builder.sslContext(GrpcSslContexts.configure(ssl).build());
             }
             Server server = builder.build().start();
             servers.add(server);

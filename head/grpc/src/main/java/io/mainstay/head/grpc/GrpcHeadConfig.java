@@ -9,6 +9,7 @@ import java.nio.file.Path;
 /// @param port 0 picks a free port
 /// @param certificate PEM file with the certificate chain; enables TLS together with `key`. Set
 ///     both or neither
+/// @param clientCa PEM file with the CAs of client certificates, or `null` to request none
 /// @param clusterId the cluster that revisions refer to
 /// @param nodeId for display
 public record GrpcHeadConfig(
@@ -16,5 +17,6 @@ public record GrpcHeadConfig(
         int port,
         @Nullable Path certificate,
         @Nullable Path key,
+        @Nullable Path clientCa,
         String clusterId,
         String nodeId) {}

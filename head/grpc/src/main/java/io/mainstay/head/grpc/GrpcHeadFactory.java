@@ -10,6 +10,7 @@ import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.base.PortAuthenticator;
 import io.mainstay.head.base.TlsKeyFiles;
+import io.mainstay.head.base.TlsSettings;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.push.PushEngine;
 import io.mainstay.registry.service.RegistryService;
@@ -65,6 +66,7 @@ public final class GrpcHeadFactory implements HeadFactory {
                                 PORT.port(context.settings()),
                                 tls == null ? null : tls.certificate(),
                                 tls == null ? null : tls.key(),
+                                TlsSettings.clientCa(context.settings()),
                                 context.node().cluster(),
                                 context.node().id()),
                         registry,
@@ -73,7 +75,12 @@ public final class GrpcHeadFactory implements HeadFactory {
                         PortAuthenticator.of(context, AuthPort.GRPC),
                         context.platform());
         if (TLS.isEnabled(context.settings())) {
-            head.listen(TLS.id(), context.host(), TLS.port(context.settings()), context.tls());
+            head.listen(
+                    TLS.id(),
+                    context.host(),
+                    TLS.port(context.settings()),
+                    context.tls(),
+                    TlsSettings.clientCa(context.settings()));
         }
         context.meters()
                 .gauge(

@@ -6,9 +6,9 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.mainstay.access.api.AuditLog;
 import io.mainstay.access.api.Principal;
-import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.ClientLogin;
 import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
@@ -96,8 +96,11 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
         this.authorizer =
                 new RegistryStreamAuthorizer(
                         context.authenticator(),
-                        AuthCredentials.parse(headers.get(AUTHORIZATION)),
-                        call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+                        headers.get(AUTHORIZATION),
+                        new ClientLogin(
+                                context.authenticator(),
+                                call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
+                                call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)));
         call.request(1);
     }
 

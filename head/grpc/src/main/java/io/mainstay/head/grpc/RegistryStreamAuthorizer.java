@@ -8,11 +8,10 @@ import io.mainstay.access.api.ResourceType;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.GuestRule;
+import io.mainstay.head.base.ClientLogin;
 
 import org.jspecify.annotations.Nullable;
 
-import java.net.SocketAddress;
 import java.util.function.Consumer;
 
 /// Checks the credentials of one gRPC stream, at its first frame (Hello) and again whenever users
@@ -22,20 +21,24 @@ final class RegistryStreamAuthorizer {
 
     private final Authenticator authenticator;
     private final @Nullable AuthCredentials credentials;
-    private final @Nullable SocketAddress remote;
+    private final boolean hasHeader;
+    private final ClientLogin login;
+
+    /// The principal from the certificate or the network rule, once there is one.
+    private volatile @Nullable Principal implicitUser;
 
     /// The revision of the users that the last result is based on.
     private volatile long checkedRevision;
 
     private volatile boolean checking;
 
+    /// @param header the `authorization` metadata
     RegistryStreamAuthorizer(
-            Authenticator authenticator,
-            @Nullable AuthCredentials credentials,
-            @Nullable SocketAddress remote) {
-        this.remote = remote;
+            Authenticator authenticator, @Nullable String header, ClientLogin login) {
         this.authenticator = authenticator;
-        this.credentials = credentials;
+        this.credentials = AuthCredentials.parse(header);
+        this.hasHeader = header != null;
+        this.login = login;
     }
 
     static boolean mayRegister(Principal principal, String namespace) {
@@ -62,29 +65,57 @@ final class RegistryStreamAuthorizer {
         return new Resource(ResourceType.SERVICE, namespace, "");
     }
 
-    /// @param callback called once, either immediately or on the thread that hashed the password
+    /// @param callback called once, on any thread
     void authenticate(Consumer<AuthResult> callback) {
+        check(
+                true,
+                verdict -> {
+                    if (verdict instanceof AuthResult.Denied
+                            && (hasHeader || login.hasCertificate())) {
+                        login.reject(() -> callback.accept(verdict));
+                    } else {
+                        callback.accept(verdict);
+                    }
+                });
+    }
+
+    /// @param isLogin false for a repeated check, which is not throttled
+    private void check(boolean isLogin, Consumer<AuthResult> callback) {
         // Read the revision first, so that a concurrent change triggers another check.
         long revision = authenticator.revision();
         checking = true;
+        Consumer<AuthResult> done = result -> complete(result, revision, callback);
         if (!authenticator.isRequired()) {
-            complete(new AuthResult.Granted(Principal.ANONYMOUS), revision, callback);
+            done.accept(new AuthResult.Granted(Principal.ANONYMOUS));
         } else if (credentials == null) {
-            complete(new AuthResult.Denied(), revision, callback);
+            Principal user = hasHeader ? null : currentImplicitUser();
+            done.accept(user == null ? new AuthResult.Denied() : new AuthResult.Granted(user));
+        } else if (isLogin) {
+            login.verify(credentials, done);
         } else {
             AuthResult cached = authenticator.checkFast(credentials);
             if (cached instanceof AuthResult.NeedsFullCheck) {
-                authenticator.check(credentials, verdict -> complete(verdict, revision, callback));
+                authenticator.check(credentials, done);
             } else {
-                complete(cached, revision, callback);
+                done.accept(cached);
             }
         }
+    }
+
+    private @Nullable Principal currentImplicitUser() {
+        Principal known = implicitUser;
+        if (known != null) {
+            return authenticator.refresh(known);
+        }
+        Principal found = login.implicitUser();
+        implicitUser = found;
+        return found;
     }
 
     private void complete(AuthResult result, long revision, Consumer<AuthResult> callback) {
         AuthResult verdict =
                 result instanceof AuthResult.Granted(Principal principal)
-                                && !GuestRule.isAllowed(principal.name(), remote)
+                                && !login.isAllowed(principal)
                         ? new AuthResult.Denied()
                         : result;
         switch (verdict) {
@@ -102,7 +133,7 @@ final class RegistryStreamAuthorizer {
     /// from a single thread.
     void reauthenticateIfChanged(Consumer<AuthResult> callback) {
         if (!checking && checkedRevision != authenticator.revision()) {
-            authenticate(callback);
+            check(false, callback);
         }
     }
 }

@@ -72,7 +72,7 @@ final class GrpcFixture implements AutoCloseable {
         head =
                 GrpcHead.start(
                         new GrpcHeadConfig(
-                                "127.0.0.1", 0, null, null, groups.clusterId(), "node-1"),
+                                "127.0.0.1", 0, null, null, null, groups.clusterId(), "node-1"),
                         registry,
                         sessions,
                         registry.pushEngine(),

@@ -68,7 +68,13 @@ final class AdminCalls implements Handler<HttpServerRequest> {
         this.hosts = HostHeaderCheck.of(web.host(), context.loopback());
         this.sessions = new ConsoleSessionStore(access, context.clock(), context.publicUrl());
         List<AdminRoute> all = new ArrayList<>(AdminModules.routes(context));
-        all.addAll(new ConsoleSessionCalls(access, sessions, context.publicUrl() != null).routes());
+        all.addAll(
+                new ConsoleSessionCalls(
+                                access,
+                                authenticator.policy(),
+                                sessions,
+                                context.publicUrl() != null)
+                        .routes());
         this.routes = new RouteTable<>(all);
     }
 

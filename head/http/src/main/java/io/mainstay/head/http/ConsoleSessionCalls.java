@@ -8,13 +8,18 @@ import io.mainstay.access.api.Authorizer;
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.UserInfo;
-import io.mainstay.access.api.VerificationResult;
+import io.mainstay.head.base.AccessAuthenticator;
+import io.mainstay.head.base.AuthCredentials;
+import io.mainstay.head.base.AuthResult;
+import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.GuestRule;
+import io.mainstay.head.base.LoginPolicy;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.ResponseType;
+import io.mainstay.head.web.HttpAuthGate;
 import io.mainstay.head.web.RemoteAddresses;
 import io.vertx.core.http.HttpMethod;
 
@@ -28,14 +33,20 @@ final class ConsoleSessionCalls {
     private static final String PATH = "/api/v1/session";
 
     private final AccessControl access;
+    private final Authenticator users;
     private final ConsoleSessionStore sessions;
     private final boolean proxied;
 
     /// @param proxied whether the port is behind a proxy, so that all clients appear to come from
     ///     the proxy's machine
-    ConsoleSessionCalls(AccessControl access, ConsoleSessionStore sessions, boolean proxied) {
+    ConsoleSessionCalls(
+            AccessControl access,
+            LoginPolicy policy,
+            ConsoleSessionStore sessions,
+            boolean proxied) {
         this.proxied = proxied;
         this.access = access;
+        this.users = new AccessAuthenticator(access, true, policy);
         this.sessions = sessions;
     }
 
@@ -74,33 +85,25 @@ final class ConsoleSessionCalls {
                     String user = body.requiredString("user");
                     String password = body.requiredString("password");
                     body.rejectUnknownFields();
-                    VerificationResult cached = access.checkCachedPassword(user, password);
-                    if (cached instanceof VerificationResult.NotCached) {
-                        access.checkPassword(
-                                user,
-                                password,
-                                request.onLoop(
-                                        verification ->
-                                                onPasswordChecked(request, user, verification)));
-                    } else {
-                        onPasswordChecked(request, user, cached);
-                    }
+                    HttpAuthGate.login(users, request.http())
+                            .authenticate(
+                                    new AuthCredentials.Basic(user, password),
+                                    request.onLoop(
+                                            result -> onPasswordChecked(request, user, result)));
                 });
     }
 
-    private void onPasswordChecked(
-            AdminRequest request, String name, VerificationResult verification) {
-        switch (verification) {
-            case VerificationResult.Granted(var identity) -> openSession(request, identity.name());
-            case VerificationResult.Denied denied -> {
+    private void onPasswordChecked(AdminRequest request, String name, AuthResult result) {
+        switch (result) {
+            case AuthResult.Granted(var identity) -> openSession(request, identity.name());
+            case AuthResult.Denied _ -> {
                 AuditLog.logLimited(
                         Principal.ANONYMOUS.name(),
                         "sign-in as " + name + " from " + request.http().remoteAddress(),
                         "rejected");
                 request.respondError(401, "credentials", "user or password is wrong", "");
             }
-            case VerificationResult.NotCached unsure -> respondBusy(request);
-            case VerificationResult.Unavailable unavailable -> respondBusy(request);
+            case AuthResult.NeedsFullCheck _, AuthResult.Unavailable _ -> respondBusy(request);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.mainstay.head.http;
 
 import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
@@ -81,7 +82,7 @@ public final class HttpHeadFactory implements HeadFactory {
                 WebServerConfig.of(context, PORT),
                 admin,
                 ConsoleFiles.load(ConsolePage.ROOT),
-                context.authenticator(),
+                context.authenticator(ClientProtocol.HTTP),
                 services.get(Vertx.class));
     }
 }

@@ -138,7 +138,7 @@ paths:
     put:
       tags: [node]
       operationId: changeAccess
-      summary: Closes ports, so that they require credentials, or opens them to all local clients, even if users are created later. Requires the ADMIN role.
+      summary: Closes ports, so that they require credentials, or opens them to networks or to all local clients, even if users are created later. Requires the ADMIN role.
       requestBody:
         required: true
         content:
@@ -148,8 +148,11 @@ paths:
               description: Specify exactly one of `close` and `open`.
               additionalProperties: false
               properties:
-                close: { type: array, items: { $ref: "#/components/schemas/Port" } }
-                open: { type: array, items: { $ref: "#/components/schemas/Port" } }
+                close: { type: array, items: { $ref: "#/components/schemas/Protocol" }, description: "Without `networks`, also removes all network rules of these ports." }
+                open: { type: array, items: { $ref: "#/components/schemas/Protocol" }, description: "Without `networks`, only eureka, grpc, http and zookeeper." }
+                networks: { type: array, items: { type: string }, description: The CIDR blocks whose rules are added or removed., example: [10.1.0.0/16] }
+                role: { type: string, enum: [OPERATOR, VIEWER, SERVICE, CLIENT], description: The role of clients without credentials. Required to open a port to networks. }
+                namespace: { type: string, default: default, description: "Their home, and the only namespace that they may use." }
       responses:
         "200":
           description: The new state of these ports, and the revision of the user table.
@@ -158,7 +161,7 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "409":
-          description: The node is reachable from other machines, so every port requires credentials.
+          description: The node is reachable from other machines, so a port can be opened only to networks.
           content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/cluster:
@@ -3657,12 +3660,26 @@ components:
     Access:
       description: "The access rule of each port, and the clients that connected without credentials."
       type: object
-      required: [users, openTo, keptOpen, clients]
+      required: [users, openTo, keptOpen, networks, clients]
       properties:
         users: { type: boolean, description: Whether any users exist. }
         openTo: { type: object, description: "For each port and for `messaging`: `users`, or a description of the clients that are accepted without credentials.", additionalProperties: { type: string } }
         keptOpen: { type: array, items: { $ref: "#/components/schemas/Port" }, description: Ports that were opened explicitly. Creating users does not close them. }
+        networks: { type: array, items: { $ref: "#/components/schemas/NetworkRule" }, maxItems: 255, description: "The network rules of the caller's namespaces." }
         clients: { type: array, items: { $ref: "#/components/schemas/AnonymousClient" }, maxItems: 1000, description: The clients that connected to an open port. }
+    Protocol:
+      description: A protocol that clients log in to, on any of its ports.
+      type: string
+      enum: [http, eureka, grpc, amqp, rabbitmq, rabbitmq-metrics, kafka, zookeeper, dtm, seata]
+    NetworkRule:
+      description: A network whose clients use a listener without credentials.
+      type: object
+      required: [port, network, role, namespace]
+      properties:
+        port: { $ref: "#/components/schemas/Protocol" }
+        network: { type: string, example: 10.1.0.0/16 }
+        role: { $ref: "#/components/schemas/Role" }
+        namespace: { type: string }
     AnonymousClient:
       description: The clients with one name on a port that requires no credentials.
       type: object
@@ -3676,8 +3693,8 @@ components:
       type: object
       required: [revision]
       properties:
-        closed: { type: array, items: { $ref: "#/components/schemas/Port" } }
-        open: { type: array, items: { $ref: "#/components/schemas/Port" } }
+        closed: { type: array, items: { $ref: "#/components/schemas/Protocol" } }
+        open: { type: array, items: { $ref: "#/components/schemas/Protocol" } }
         revision: { type: integer }
     User:
       description: "A user, without secrets."

@@ -1,6 +1,8 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.access.api.Principal;
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.ClientLogin;
 
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +11,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
+
+import javax.net.ssl.SSLSession;
 
 /// The state of one client connection: its addresses, its principal, and its fetch and share
 /// sessions. Confined to the event loop.
@@ -17,6 +22,7 @@ final class KafkaClientState {
     private final String host;
     private final int port;
     private final SocketAddress remote;
+    private final Supplier<@Nullable SSLSession> tls;
     private @Nullable Principal principal;
     private @Nullable Runnable cancelPending;
     private final Map<ShareSession.Key, ShareSession> shareSessions = new HashMap<>();
@@ -26,7 +32,10 @@ final class KafkaClientState {
 
     /// @param host the address of this node that the client connected to
     /// @param remote the client's address
-    KafkaClientState(String host, int port, SocketAddress remote) {
+    /// @param tls supplies the connection's TLS session, or `null` for plaintext
+    KafkaClientState(
+            String host, int port, SocketAddress remote, Supplier<@Nullable SSLSession> tls) {
+        this.tls = tls;
         this.host = host;
         this.port = port;
         this.remote = remote;
@@ -42,6 +51,10 @@ final class KafkaClientState {
 
     SocketAddress remote() {
         return remote;
+    }
+
+    ClientLogin login(Authenticator authenticator) {
+        return new ClientLogin(authenticator, remote, tls.get());
     }
 
     /// Returns the principal, or `null` if the client is not authenticated yet.

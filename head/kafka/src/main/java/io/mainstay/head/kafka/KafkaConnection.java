@@ -5,6 +5,7 @@ import io.mainstay.access.api.Principal;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.kafka.RequestMemory.Reservation;
 import io.mainstay.head.tcp.TcpConnection;
+import io.mainstay.head.tcp.TcpServer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -136,12 +137,14 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
             KafkaRequestDispatcher dispatcher,
             Authenticator authenticator,
             AccessControl access,
+            @Nullable OAuthBearerVerifier oauth,
             KafkaListenerConfig listener) {
         this.dispatcher = dispatcher;
         this.sasl =
                 new SaslHandler(
                         authenticator,
                         access,
+                        oauth,
                         listener.authentication() != KafkaListenerConfig.Authentication.NONE);
         this.roleAuthorizer = new KafkaRoleAuthorizer(authenticator);
         this.throttle = new QuotaThrottle(dispatcher.meter());
@@ -165,7 +168,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
 
     @Override
     public boolean isAuthenticated() {
-        return caller != null && roleAuthorizer.currentUser(caller) != null;
+        return caller != null
+                && (roleAuthorizer.currentUser(caller) != null || sasl.hasImplicitUser(caller));
     }
 
     @Override
@@ -197,7 +201,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
                 new KafkaClientState(
                         local.getAddress().getHostAddress(),
                         local.getPort(),
-                        context.channel().remoteAddress());
+                        context.channel().remoteAddress(),
+                        () -> TcpServer.tlsSession(context.channel()));
         context.fireChannelActive();
     }
 
@@ -317,6 +322,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
             throw new IOException(
                     "%s version %d is not supported".formatted(key.name, header.apiVersion()));
         }
+        sasl.beforeRequest(key, caller());
         RequestContext requestContext = requestContext(context, header);
         throttle.startTiming(requestContext);
         AbstractRequest request = requestContext.parseRequest(bytes).request;

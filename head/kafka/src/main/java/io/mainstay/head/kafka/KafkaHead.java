@@ -1,13 +1,16 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.head.base.AccessAuthenticator;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
+import io.mainstay.head.base.LoginPolicy;
 import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.head.base.TlsKeyFiles;
+import io.mainstay.head.base.TlsSettings;
 import io.mainstay.head.tcp.TcpLimits;
 import io.mainstay.head.tcp.TcpPort;
 import io.mainstay.head.tcp.TcpServer;
@@ -17,6 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,12 +51,17 @@ final class KafkaHead implements Head {
         AccessControl access = context.services().get(AccessControl.class);
         KafkaRequestDispatcher dispatcher =
                 new KafkaRequestDispatcher(config, context.services(), context.platform());
+        OAuthBearerVerifier oauth = OAuthBearerVerifier.start(context);
         boolean started = false;
         try {
             for (KafkaListenerConfig listener : config.listeners()) {
                 Authenticator users = authenticator(listener, context, access);
                 head.listen(
-                        listener, () -> new KafkaConnection(dispatcher, users, access, listener));
+                        listener,
+                        users.policy().certificateName() == null
+                                ? null
+                                : TlsSettings.clientCa(context.settings()),
+                        () -> new KafkaConnection(dispatcher, users, access, oauth, listener));
             }
             started = true;
         } finally {
@@ -65,21 +74,26 @@ final class KafkaHead implements Head {
 
     private static Authenticator authenticator(
             KafkaListenerConfig listener, HeadContext context, AccessControl access) {
+        Authenticator users = context.authenticator(ClientProtocol.KAFKA);
+        LoginPolicy named = users.policy().withoutNetworks();
         return switch (listener.authentication()) {
-            case NODE_DEFAULT -> context.authenticator();
-            case SASL -> new AccessAuthenticator(access, true);
+            case NODE_DEFAULT -> users;
+            case SASL -> new AccessAuthenticator(access, true, named.withoutCertificates());
             case NONE -> {
                 LOG.warn(
                         "Kafka listener {} on {}:{} accepts every client without authentication, as User:ANONYMOUS",
                         listener.id(),
                         listener.host(),
                         listener.port());
-                yield new AnonymousAuthenticator();
+                yield new AnonymousAuthenticator(new AccessAuthenticator(access, true, named));
             }
         };
     }
 
-    private void listen(KafkaListenerConfig listener, Supplier<KafkaConnection> connections)
+    private void listen(
+            KafkaListenerConfig listener,
+            @Nullable Path clientCa,
+            Supplier<KafkaConnection> connections)
             throws IOException {
         TlsKeyFiles keys = listener.tls();
         TcpPort port =
@@ -88,7 +102,7 @@ final class KafkaHead implements Head {
                         keys == null ? "kafka" : "kafka+tls",
                         listener.host(),
                         listener.port(),
-                        keys == null ? null : new TcpPort.Tls(keys, null, false));
+                        keys == null ? null : new TcpPort.Tls(keys, clientCa, false));
         try {
             addEndpoint(listener.advertised(), server.listen(port, connections));
         } catch (PortUnavailableException e) {

@@ -40,6 +40,7 @@ public final class KafkaHeadFactory implements HeadFactory {
     public List<Setting> settings() {
         List<Setting> all = new ArrayList<>(ListenerSettings.settings());
         all.addAll(ownSettings());
+        all.addAll(OAuthBearerVerifier.settings());
         return all;
     }
 
@@ -82,7 +83,9 @@ public final class KafkaHeadFactory implements HeadFactory {
 
     @Override
     public List<SettingViolation> check(SettingValues values) {
-        return listenerSettings(values).problems();
+        List<SettingViolation> problems = new ArrayList<>(listenerSettings(values).problems());
+        problems.addAll(OAuthBearerVerifier.check(values));
+        return problems;
     }
 
     @Override

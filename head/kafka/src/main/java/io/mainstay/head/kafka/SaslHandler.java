@@ -7,6 +7,7 @@ import io.mainstay.access.api.Principal;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.ClientLogin;
 import io.mainstay.head.base.GuestRule;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -23,27 +24,53 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
-/// Authenticates a client with SASL, using PLAIN or SCRAM. Confined to the event loop.
+/// Authenticates a client with SASL, using PLAIN, SCRAM or OAUTHBEARER. A client that skips SASL
+/// logs in with its certificate or by a network rule. Confined to the event loop.
 ///
 /// ```
 /// SaslHandshake (mechanism) → SaslAuthenticate (token)     clients of Kafka 1.0 and later
 /// SaslHandshake 0 (mechanism) → token without a header     older clients, and kafka-python
 /// ```
+///
+/// A session with OAUTHBEARER expires with its token. The client repeats the exchange before that
+/// (KIP-368), as the same user.
 final class SaslHandler {
 
     private static final String PLAIN = "PLAIN";
     private static final String INVALID_CREDENTIALS = "Invalid username or password";
-    private static final List<String> MECHANISMS =
+    private static final long NO_EXPIRY = Long.MAX_VALUE;
+
+    /// Clients convert the lifetime to nanoseconds, which must not overflow.
+    private static final long MAX_LIFETIME_MS = TimeUnit.DAYS.toMillis(365);
+
+    private static final List<String> PASSWORD_MECHANISMS =
             List.of(
                     PLAIN,
                     ScramMechanism.SCRAM_SHA_256.mechanismName(),
                     ScramMechanism.SCRAM_SHA_512.mechanismName());
 
+    /// The result of one token.
+    private sealed interface Step {
+        /// @param challenge the server's token, which the client must answer
+        record Continue(byte[] challenge) implements Step {}
+
+        /// @param expiryMs the Unix time at which the session expires
+        record Success(Principal user, byte[] challenge, long expiryMs) implements Step {}
+
+        record Failure(String message) implements Step {}
+    }
+
     private final Authenticator authenticator;
     private final AccessControl access;
+    private final @Nullable OAuthBearerVerifier oauth;
     private final boolean enabled;
 
     /// Empty until a handshake has succeeded.
@@ -51,9 +78,20 @@ final class SaslHandler {
 
     private @Nullable ScramExchange scram;
     private boolean rawTokenExpected;
+    private long sessionExpiryMs = NO_EXPIRY;
 
+    /// Set by the first SASL handshake or other request. A failed exchange therefore never falls
+    /// back to the certificate or a network rule.
+    private boolean hasChosenLogin;
+
+    /// @param oauth `null` if OAUTHBEARER is off
     /// @param enabled false on a listener without authentication
-    SaslHandler(Authenticator authenticator, AccessControl access, boolean enabled) {
+    SaslHandler(
+            Authenticator authenticator,
+            AccessControl access,
+            @Nullable OAuthBearerVerifier oauth,
+            boolean enabled) {
+        this.oauth = oauth;
         this.enabled = enabled;
         this.authenticator = authenticator;
         this.access = access;
@@ -66,6 +104,39 @@ final class SaslHandler {
     /// Whether the next frame is a raw SASL token instead of a request.
     boolean expectsRawToken() {
         return rawTokenExpected;
+    }
+
+    /// Whether the client would be logged in by a request without SASL.
+    boolean hasImplicitUser(KafkaClientState caller) {
+        return !hasChosenLogin && caller.login(authenticator).implicitUser() != null;
+    }
+
+    /// Logs in a client that has skipped SASL.
+    ///
+    /// @throws IOException if the connection must be closed
+    void beforeRequest(ApiKeys key, KafkaClientState caller) throws IOException {
+        if (handles(key) || key == ApiKeys.API_VERSIONS) {
+            return;
+        }
+        if (!hasChosenLogin) {
+            hasChosenLogin = true;
+            logInImplicitly(caller);
+        }
+        if (sessionExpiryMs != NO_EXPIRY && oauth != null && oauth.hasExpired(sessionExpiryMs)) {
+            throw new IOException("its token has expired, and it has not re-authenticated");
+        }
+    }
+
+    private void logInImplicitly(KafkaClientState caller) throws IOException {
+        ClientLogin login = caller.login(authenticator);
+        Principal user =
+                login.hasCertificate() || authenticator.isRequired() ? login.implicitUser() : null;
+        if (user != null) {
+            caller.setPrincipal(user);
+        } else if (login.hasCertificate()) {
+            login.reject(() -> {});
+            throw new IOException("its certificate names no user");
+        }
     }
 
     void handle(KafkaCall call) {
@@ -83,15 +154,20 @@ final class SaslHandler {
             return;
         }
         String mechanism = call.data(SaslHandshakeRequestData.class).mechanism();
-        boolean known = MECHANISMS.contains(mechanism);
+        List<String> mechanisms = new ArrayList<>(PASSWORD_MECHANISMS);
+        if (oauth != null) {
+            mechanisms.add(OAuthBearerVerifier.MECHANISM);
+        }
+        boolean known = mechanisms.contains(mechanism);
+        hasChosenLogin = true;
         chosenMechanism = known ? mechanism : "";
-        scram = known && !mechanism.equals(PLAIN) ? new ScramExchange(mechanism, access) : null;
+        scram = ScramMechanism.isScram(mechanism) ? new ScramExchange(mechanism, access) : null;
         rawTokenExpected = known && call.version() == 0;
         call.respond(
                 new SaslHandshakeResponseData()
                         .setErrorCode(
                                 (known ? Errors.NONE : Errors.UNSUPPORTED_SASL_MECHANISM).code())
-                        .setMechanisms(MECHANISMS));
+                        .setMechanisms(mechanisms));
     }
 
     private void authenticate(KafkaCall call) {
@@ -103,106 +179,161 @@ final class SaslHandler {
             return;
         }
         byte[] token = call.data(SaslAuthenticateRequestData.class).authBytes();
-        if (scram != null) {
-            authenticateScram(call, scram, token);
-            return;
-        }
-        verifyPlain(
-                token,
-                verdict ->
-                        call.loop()
-                                .execute(
-                                        () -> {
-                                            if (verdict
-                                                            instanceof
-                                                            AuthResult.Granted(Principal principal)
-                                                    && isAdmitted(principal, call.caller())) {
-                                                call.caller().setPrincipal(principal);
-                                                call.respond(new SaslAuthenticateResponseData());
-                                            } else {
-                                                call.respond(
-                                                        errorResponse(
-                                                                Errors.SASL_AUTHENTICATION_FAILED,
-                                                                errorMessage(verdict)));
-                                            }
-                                        }));
+        evaluate(token, call.caller(), call.loop(), step -> call.respond(toResponse(step)));
     }
 
-    private void authenticateScram(KafkaCall call, ScramExchange exchange, byte[] token) {
-        byte[] challenge = exchange.evaluate(token);
-        Principal user = challenge == null ? null : exchange.authenticatedUser();
-        Principal principal = user == null ? null : authenticator.refresh(user);
-        if (challenge == null
-                || (exchange.isComplete()
-                        && (principal == null || !isAdmitted(principal, call.caller())))) {
-            call.respond(
-                    errorResponse(
-                            Errors.SASL_AUTHENTICATION_FAILED,
-                            principal == null
-                                    ? INVALID_CREDENTIALS
-                                    : errorMessage(new AuthResult.Granted(principal))));
-            return;
-        }
-        if (principal != null) {
-            call.caller().setPrincipal(principal);
-        }
-        call.respond(new SaslAuthenticateResponseData().setAuthBytes(challenge));
+    private SaslAuthenticateResponseData toResponse(Step step) {
+        return switch (step) {
+            case Step.Continue(byte[] challenge) ->
+                    new SaslAuthenticateResponseData().setAuthBytes(challenge);
+            case Step.Success(Principal _, byte[] challenge, long expiryMs) ->
+                    new SaslAuthenticateResponseData()
+                            .setAuthBytes(challenge)
+                            .setSessionLifetimeMs(lifetimeMs(expiryMs));
+            case Step.Failure(String message) ->
+                    errorResponse(Errors.SASL_AUTHENTICATION_FAILED, message);
+        };
+    }
+
+    /// Zero means that the session does not expire.
+    private long lifetimeMs(long expiryMs) {
+        return oauth == null || expiryMs == NO_EXPIRY
+                ? 0
+                : Math.clamp(expiryMs - oauth.clock().wallMs(), 1, MAX_LIFETIME_MS);
     }
 
     /// Handles a raw token from an older client. A rejected client is disconnected, because this
     /// format has no error response.
-    void onRawToken(ChannelHandlerContext context, ByteBuffer bytes, KafkaClientState caller)
-            throws IOException {
+    void onRawToken(ChannelHandlerContext context, ByteBuffer bytes, KafkaClientState caller) {
         rawTokenExpected = false;
         byte[] token = new byte[bytes.remaining()];
         bytes.get(token);
-        if (scram != null) {
-            rawTokenExpected = authenticateRawScram(context, scram, token, caller);
-            return;
-        }
-        verifyPlain(
+        evaluate(
                 token,
-                verdict ->
-                        context.executor()
-                                .execute(
-                                        () -> {
-                                            if (verdict
-                                                            instanceof
-                                                            AuthResult.Granted(Principal principal)
-                                                    && isAdmitted(principal, caller)) {
-                                                caller.setPrincipal(principal);
-                                                context.writeAndFlush(
-                                                        Unpooled.wrappedBuffer(
-                                                                new byte[Integer.BYTES]));
-                                            } else {
-                                                context.close();
-                                            }
-                                        }));
+                caller,
+                context.executor(),
+                step -> {
+                    rawTokenExpected = step instanceof Step.Continue;
+                    switch (step) {
+                        case Step.Continue(byte[] challenge) -> writeRaw(context, challenge);
+                        case Step.Success success -> writeRaw(context, success.challenge());
+                        case Step.Failure _ -> context.close();
+                    }
+                });
     }
 
-    /// @return whether another token follows
-    private boolean authenticateRawScram(
-            ChannelHandlerContext context,
-            ScramExchange exchange,
-            byte[] token,
-            KafkaClientState caller) {
-        byte[] challenge = exchange.evaluate(token);
-        Principal user = challenge == null ? null : exchange.authenticatedUser();
-        Principal principal = user == null ? null : authenticator.refresh(user);
-        if (challenge == null
-                || (exchange.isComplete()
-                        && (principal == null || !isAdmitted(principal, caller)))) {
-            context.close();
-            return false;
-        }
-        if (principal != null) {
-            caller.setPrincipal(principal);
-        }
+    private static void writeRaw(ChannelHandlerContext context, byte[] token) {
         context.writeAndFlush(
                 Unpooled.wrappedBuffer(
-                        ByteBuffer.allocate(Integer.BYTES).putInt(challenge.length).array(),
-                        challenge));
-        return principal == null;
+                        ByteBuffer.allocate(Integer.BYTES).putInt(token.length).array(), token));
+    }
+
+    /// @param done called on `loop`, after a successful client is logged in
+    private void evaluate(
+            byte[] token, KafkaClientState caller, Executor loop, Consumer<Step> done) {
+        ClientLogin login = caller.login(authenticator);
+        Consumer<Step> verified =
+                step ->
+                        loop.execute(
+                                () ->
+                                        done.accept(
+                                                step instanceof Step.Success success
+                                                        ? logIn(success, caller)
+                                                        : step));
+        if (scram != null) {
+            verifyScram(scram, token, login, loop, verified);
+        } else if (oauth != null && chosenMechanism.equals(OAuthBearerVerifier.MECHANISM)) {
+            oauth.verify(token, outcome -> onTokenVerified(outcome, login, verified));
+        } else {
+            verifyPlain(
+                    token,
+                    login,
+                    verdict -> verified.accept(toStep(verdict, new byte[0], NO_EXPIRY)));
+        }
+    }
+
+    private static Step toStep(AuthResult verdict, byte[] challenge, long expiryMs) {
+        return verdict instanceof AuthResult.Granted(Principal user)
+                ? new Step.Success(user, challenge, expiryMs)
+                : new Step.Failure(errorMessage(verdict));
+    }
+
+    private Step logIn(Step.Success success, KafkaClientState caller) {
+        Principal user = success.user();
+        if (!isAdmitted(user, caller)) {
+            return new Step.Failure(errorMessage(new AuthResult.Granted(user)));
+        }
+        Principal previous = caller.principal();
+        if (previous != null
+                && !previous.name().isEmpty()
+                && !(previous.name().equals(user.name())
+                        && previous.createdMs() == user.createdMs()
+                        && previous.home().equals(user.home()))) {
+            return new Step.Failure("Cannot change the user during re-authentication");
+        }
+        caller.setPrincipal(user);
+        sessionExpiryMs = success.expiryMs();
+        return success;
+    }
+
+    private void verifyScram(
+            ScramExchange exchange,
+            byte[] token,
+            ClientLogin login,
+            Executor loop,
+            Consumer<Step> done) {
+        String name = exchange.claimedName();
+        if (name == null) {
+            byte[] challenge = exchange.evaluate(token);
+            if (challenge == null) {
+                login.reject(() -> done.accept(new Step.Failure(INVALID_CREDENTIALS)));
+            } else {
+                done.accept(new Step.Continue(challenge));
+            }
+            return;
+        }
+        AtomicReference<byte[]> signature = new AtomicReference<>(new byte[0]);
+        login.authenticate(
+                name,
+                verdict ->
+                        loop.execute(
+                                () -> verdict.accept(verifyProof(exchange, token, signature::set))),
+                verdict ->
+                        done.accept(
+                                toStep(
+                                        verdict,
+                                        Objects.requireNonNull(signature.get()),
+                                        NO_EXPIRY)));
+    }
+
+    /// @param signature gets the server's final message
+    private AuthResult verifyProof(
+            ScramExchange exchange, byte[] token, Consumer<byte[]> signature) {
+        byte[] last = exchange.evaluate(token);
+        Principal proven = exchange.authenticatedUser();
+        Principal user = proven == null ? null : authenticator.refresh(proven);
+        if (last == null || user == null) {
+            return new AuthResult.Denied();
+        }
+        signature.accept(last);
+        return new AuthResult.Granted(user);
+    }
+
+    private static void onTokenVerified(
+            OAuthBearerVerifier.Outcome outcome, ClientLogin login, Consumer<Step> done) {
+        switch (outcome) {
+            case OAuthBearerVerifier.Outcome.Rejected(String reason) ->
+                    login.reject(() -> done.accept(new Step.Failure(reason)));
+            case OAuthBearerVerifier.Outcome.Verified(String user, long expiryMs) ->
+                    login.authenticate(
+                            new AuthCredentials.VerifiedName(user),
+                            verdict ->
+                                    done.accept(
+                                            verdict instanceof AuthResult.Denied
+                                                    ? new Step.Failure(
+                                                            "The token names no user of this cluster")
+                                                    : toStep(verdict, new byte[0], expiryMs)));
+        }
     }
 
     private static boolean isAdmitted(Principal principal, KafkaClientState caller) {
@@ -229,21 +360,15 @@ final class SaslHandler {
     }
 
     /// RFC 4616: `authzid NUL authcid NUL password`.
-    private void verifyPlain(byte[] token, Consumer<AuthResult> done) {
+    private static void verifyPlain(byte[] token, ClientLogin login, Consumer<AuthResult> done) {
         String[] parts = new String(token, StandardCharsets.UTF_8).split("\0", -1);
         // As with Kafka, a user cannot act as another one.
         if (parts.length != 3
                 || token.length > AuthCredentials.MAX_LENGTH
                 || !(parts[0].isEmpty() || parts[0].equals(parts[1]))) {
-            done.accept(new AuthResult.Denied());
-            return;
-        }
-        AuthCredentials credentials = new AuthCredentials.Basic(parts[1], parts[2]);
-        AuthResult known = authenticator.checkFast(credentials);
-        if (known instanceof AuthResult.NeedsFullCheck) {
-            authenticator.check(credentials, done);
+            login.reject(() -> done.accept(new AuthResult.Denied()));
         } else {
-            done.accept(known);
+            login.authenticate(new AuthCredentials.Basic(parts[1], parts[2]), done);
         }
     }
 }

@@ -30,6 +30,8 @@ final class ScramExchange {
     /// The user as of the first message, so that a later user of that name does not take its place.
     private @Nullable Principal claimed;
 
+    private @Nullable String claimedName;
+
     /// @param name one of [ScramMechanism#mechanismNames]
     ScramExchange(String name, AccessControl access) {
         this.mechanism = ScramMechanism.forMechanismName(name);
@@ -47,6 +49,7 @@ final class ScramExchange {
         for (Callback callback : callbacks) {
             if (callback instanceof NameCallback name) {
                 user = name.getDefaultName();
+                claimedName = user;
                 claimed = access.user(user).map(UserInfo::principal).orElse(null);
             } else if (callback instanceof ScramCredentialCallback credentialCallback) {
                 for (ScramSecret secret : access.scramSecrets(user)) {
@@ -75,6 +78,11 @@ final class ScramExchange {
     /// Returns the authenticated user, or `null` if the exchange is not complete.
     @Nullable Principal authenticatedUser() {
         return server.isComplete() ? claimed : null;
+    }
+
+    /// Returns the user name of the first message, or `null` before it.
+    @Nullable String claimedName() {
+        return claimedName;
     }
 
     boolean isComplete() {

@@ -6,6 +6,7 @@ import io.mainstay.access.api.Role;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.LoginPolicy;
 
 import java.util.function.Consumer;
 
@@ -20,6 +21,11 @@ record GuestAuthenticator(Authenticator users) implements Authenticator {
     @Override
     public boolean isRequired() {
         return true;
+    }
+
+    @Override
+    public LoginPolicy policy() {
+        return users.isRequired() ? users.policy() : users.policy().withoutNetworks();
     }
 
     @Override

@@ -13,7 +13,7 @@ public final class LegacyManagementUsers {
     public static final String FILE = "management-viewers.txt";
 
     public static final UserWarningFile.Warning WARNING =
-            new UserWarningFile.Warning(
+            UserWarningFile.Warning.ofUsers(
                     FILE,
                     user -> user.role() == Role.VIEWER && UserTags.isConfinedToVhosts(user.tags()),
                     "Users imported from RabbitMQ are VIEWERs, and can read outside their virtual hosts",

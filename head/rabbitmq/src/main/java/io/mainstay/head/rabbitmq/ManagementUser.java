@@ -6,13 +6,16 @@ import io.mainstay.access.api.UserTags;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TopologyView.Operation;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 
 /// The authenticated user of a management API request, with the tags that determine its access. An
 /// administrator has full access, even to virtual hosts where it has no permissions.
 ///
 /// @param isBound whether the user is bound to namespaces
-record ManagementUser(String name, List<String> tags, boolean isBound) {
+/// @param openVhost see [Principal#openVhost]
+record ManagementUser(String name, List<String> tags, boolean isBound, @Nullable String openVhost) {
 
     /// The name of the default exchange in permission checks.
     private static final String DEFAULT_EXCHANGE = "amq.default";
@@ -22,7 +25,7 @@ record ManagementUser(String name, List<String> tags, boolean isBound) {
     }
 
     ManagementUser(String name, List<String> tags) {
-        this(name, tags, false);
+        this(name, tags, false, null);
     }
 
     /// A user that is bound to namespaces sees only its own virtual hosts, so it has the tag
@@ -38,16 +41,22 @@ record ManagementUser(String name, List<String> tags, boolean isBound) {
                                                 : tag)
                         .distinct()
                         .toList(),
-                principal.isBound());
+                principal.isBound(),
+                principal.openVhost());
     }
 
     /// A policy can move any queue's messages, so a bound user needs full permissions to change one.
     void checkPolicyChange(TopologyView view, String vhost) throws ManagementApiException {
-        if (isBound && !view.hasFullPermissions(name, vhost)) {
+        if (isBound && !operates(vhost) && !view.hasFullPermissions(name, vhost)) {
             AuditLog.denied(name, "change of a policy in vhost '" + vhost + "'", "no permission");
             throw ManagementApiException.notAuthorised(
                     "User needs '.*' to configure, write and read in order to change policies");
         }
+    }
+
+    /// Whether a network rule makes the caller an OPERATOR of the virtual host.
+    private boolean operates(String vhost) {
+        return vhost.equals(openVhost) && isPolicymaker();
     }
 
     boolean isAdministrator() {
@@ -68,19 +77,21 @@ record ManagementUser(String name, List<String> tags, boolean isBound) {
 
     /// Whether the user may read the contents of the virtual host.
     boolean canViewVhost(TopologyView view, String vhost) {
-        return isMonitor() || view.permission(name, vhost) != null;
+        return isMonitor() || vhost.equals(openVhost) || view.permission(name, vhost) != null;
     }
 
     /// Whether the user may change the contents of the virtual host, subject to its permissions.
     boolean canModifyVhost(TopologyView view, String vhost) {
-        return isAdministrator() || view.permission(name, vhost) != null;
+        return isAdministrator() || operates(vhost) || view.permission(name, vhost) != null;
     }
 
     /// @throws ManagementApiException with RabbitMQ's error message
     void checkPermission(TopologyView view, String vhost, Operation operation, String resource)
             throws ManagementApiException {
         String resourceName = resource.isEmpty() ? DEFAULT_EXCHANGE : resource;
-        if (!isAdministrator() && !view.isPermitted(name, vhost, operation, resourceName)) {
+        if (!isAdministrator()
+                && !operates(vhost)
+                && !view.isPermitted(name, vhost, operation, resourceName)) {
             AuditLog.denied(
                     name,
                     "%s on '%s' in vhost '%s'".formatted(operation, resourceName, vhost),

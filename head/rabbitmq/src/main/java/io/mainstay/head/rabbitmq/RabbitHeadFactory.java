@@ -1,6 +1,7 @@
 package io.mainstay.head.rabbitmq;
 
 import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.head.base.BrokerDefinitions;
 import io.mainstay.head.base.ClusterAdmin;
 import io.mainstay.head.base.Head;
@@ -75,7 +76,7 @@ public final class RabbitHeadFactory implements HeadFactory {
                 context.services().get(Messaging.class),
                 context.services().get(MessagingTotals.class),
                 context.services().get(AccessControl.class),
-                context.authenticator(),
+                context.authenticator(ClientProtocol.RABBITMQ),
                 () -> context.address("http"),
                 context.platform().clock(),
                 context.services().get(Vertx.class));

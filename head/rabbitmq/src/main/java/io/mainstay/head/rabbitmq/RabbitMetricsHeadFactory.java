@@ -1,5 +1,6 @@
 package io.mainstay.head.rabbitmq;
 
+import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
@@ -37,7 +38,7 @@ public final class RabbitMetricsHeadFactory implements HeadFactory {
                 context.services().get(Messaging.class),
                 context.services().get(MessagingTotals.class),
                 context.platform().clock(),
-                context.authenticator(),
+                context.authenticator(ClientProtocol.RABBITMQ_METRICS),
                 context.services().get(Vertx.class));
     }
 }

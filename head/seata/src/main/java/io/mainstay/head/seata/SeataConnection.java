@@ -1,6 +1,7 @@
 package io.mainstay.head.seata;
 
 import io.mainstay.head.tcp.TcpConnection;
+import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.transactions.api.BranchCall;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -194,6 +195,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
             login.check(
                     register,
                     (InetSocketAddress) channel.channel().remoteAddress(),
+                    TcpServer.tlsSession(channel.channel()),
                     this::runOnLoop,
                     rejection -> onLoginResult(frame, register, rejection));
         } else if (registeredClient == null) {

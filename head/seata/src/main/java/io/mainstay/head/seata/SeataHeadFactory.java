@@ -1,5 +1,6 @@
 package io.mainstay.head.seata;
 
+import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
@@ -103,7 +104,9 @@ public final class SeataHeadFactory implements HeadFactory {
                             () ->
                                     new SeataConnection(
                                             calls,
-                                            new SeataLogin(context.authenticator(), pairs),
+                                            new SeataLogin(
+                                                    context.authenticator(ClientProtocol.SEATA),
+                                                    pairs),
                                             resources,
                                             advertised));
             List<Runnable> stops = announce(context, advertised, endpoint);

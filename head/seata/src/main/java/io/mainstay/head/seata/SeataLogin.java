@@ -8,6 +8,7 @@ import io.mainstay.access.api.ResourceType;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.ClientLogin;
 import io.mainstay.head.base.ConnectionPrincipal;
 import io.mainstay.head.base.GuestRule;
 import io.mainstay.head.seata.TmRmPairing.Identity;
@@ -19,6 +20,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+
+import javax.net.ssl.SSLSession;
 
 /// Authenticates the registrations of one connection. Confined to the connection's event loop.
 final class SeataLogin {
@@ -44,6 +47,9 @@ final class SeataLogin {
     private boolean isLoggedIn;
     private boolean isClosed;
 
+    /// Whether the client has logged in with its certificate or by a network rule.
+    private boolean isImplicit;
+
     SeataLogin(Authenticator authenticator, TmRmPairing pairs) {
         this.authenticator = authenticator;
         this.pairs = pairs;
@@ -51,20 +57,23 @@ final class SeataLogin {
     }
 
     /// @param remote the address of the client
+    /// @param tls the connection's TLS session; `null` for plaintext
     /// @param done gets the reason for a rejection, or an empty string; called on `loop`
     void check(
             SeataRequest.Register register,
             InetSocketAddress remote,
+            @Nullable SSLSession tls,
             Executor loop,
             Consumer<String> done) {
         String host = SeataAddress.of(remote.getAddress(), remote.getPort()).host();
         Identity key = new Identity(host, register.application(), register.group());
-        Matcher accessKey = ACCESS_KEY.matcher(register.extra());
+        String accessKey = accessKey(register);
+        ClientLogin client = new ClientLogin(authenticator, remote, tls);
         if (!authenticator.isRequired()) {
             done.accept("");
-        } else if (accessKey.find()) {
-            authenticator.check(
-                    new AuthCredentials.Bearer(accessKey.group(1).strip()),
+        } else if (accessKey != null) {
+            client.authenticate(
+                    new AuthCredentials.Bearer(accessKey),
                     verdict ->
                             loop.execute(
                                     () ->
@@ -74,11 +83,28 @@ final class SeataLogin {
                                                             register.isRm(),
                                                             key,
                                                             remote))));
+        } else if (register.isRm() && (isImplicit || admitRm(key))) {
+            done.accept("");
+        } else if (client.implicitUser() instanceof Principal implicit) {
+            String rejection =
+                    onVerdict(new AuthResult.Granted(implicit), register.isRm(), key, remote);
+            isImplicit = rejection.isEmpty();
+            done.accept(rejection);
+        } else if (client.hasCertificate()) {
+            client.reject(() -> loop.execute(() -> done.accept("its certificate names no user")));
         } else if (register.isRm()) {
-            done.accept(admitRm(key));
+            done.accept(
+                    "an RM needs an authenticated TM connection from the same host, with the same application id and group");
         } else {
             done.accept("the client sent no seata.access-key");
         }
+    }
+
+    /// The stock client sends the word `null` if it has no access key.
+    private static @Nullable String accessKey(SeataRequest.Register register) {
+        Matcher line = ACCESS_KEY.matcher(register.extra());
+        String accessKey = line.find() ? line.group(1).strip() : "null";
+        return accessKey.equals("null") ? null : accessKey;
     }
 
     private String onVerdict(
@@ -123,7 +149,7 @@ final class SeataLogin {
     }
 
     /// An RM registers again for each further resource.
-    private String admitRm(Identity key) {
+    private boolean admitRm(Identity key) {
         if (rm == null && !isClosed) {
             Principal admitting =
                     pairs.tryAddRm(key, each -> authorize(authenticator.refresh(each)));
@@ -132,9 +158,7 @@ final class SeataLogin {
                 logIn(admitting);
             }
         }
-        return key.equals(rm)
-                ? ""
-                : "an RM needs an authenticated TM connection from the same host, with the same application id and group";
+        return key.equals(rm);
     }
 
     boolean isRequired() {

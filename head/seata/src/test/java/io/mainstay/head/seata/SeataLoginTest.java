@@ -44,6 +44,7 @@ class SeataLoginTest {
                         new SeataRequest.Register(
                                 false, "2.6.0", "shop", "orders", "ak=" + user, ""),
                         new InetSocketAddress(InetAddress.ofLiteral(address), 40_000),
+                        null,
                         Runnable::run,
                         rejection::set);
         return rejection.get();

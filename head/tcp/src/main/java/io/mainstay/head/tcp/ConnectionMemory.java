@@ -29,11 +29,18 @@ final class ConnectionMemory {
         this.directBytes = directBytes;
     }
 
-    /// Counts input of a connection that has not logged in, or releases it if `bytes` is negative.
-    ///
-    /// @return whether all such input is within its limit
-    boolean addLoginBytes(long bytes) {
-        return loginBytes.addAndGet(bytes) <= directBytes / LOGIN_DIVISOR;
+    /// Counts input of a connection that has not logged in, unless all such input would exceed its
+    /// limit.
+    boolean tryAddLoginBytes(long bytes) {
+        boolean fits = loginBytes.addAndGet(bytes) <= directBytes / LOGIN_DIVISOR;
+        if (!fits) {
+            releaseLoginBytes(bytes);
+        }
+        return fits;
+    }
+
+    void releaseLoginBytes(long bytes) {
+        loginBytes.addAndGet(-bytes);
     }
 
     /// The max output that one client may leave unread before its requests are throttled.

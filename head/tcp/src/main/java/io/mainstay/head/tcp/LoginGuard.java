@@ -13,9 +13,10 @@ import java.util.concurrent.TimeUnit;
 /// Limits the time and the input of a connection until it is authenticated, and then removes itself
 /// from the pipeline. Confined to the event loop.
 ///
-/// At [#MAX_BYTES] the connection is paused and not closed, because a client may send requests
-/// behind its credentials while those are still being verified. Every login has a response, so the
-/// guard checks for it on each flush.
+/// At [#MAX_BYTES], and beyond its allowance while the shared [ConnectionMemory] is used up, the
+/// connection is paused and not closed: a client may send requests behind its credentials while
+/// those are still being verified. Every login has a response, so the guard checks for it on each
+/// flush.
 final class LoginGuard extends ReadGate {
 
     private static final Logger LOG = LoggerFactory.getLogger(LoginGuard.class);
@@ -31,6 +32,7 @@ final class LoginGuard extends ReadGate {
     private final TcpConnection connection;
     private final ConnectionMemory memory;
     private @Nullable Future<?> timeout;
+    private @Nullable Future<?> retry;
     private long receivedBytes;
     private long countedBytes;
     private boolean rejected;
@@ -63,15 +65,26 @@ final class LoginGuard extends ReadGate {
         }
         receivedBytes += bytes.readableBytes();
         context.fireChannelRead(bytes);
-        if (removeIfAuthenticated(context) || receivedBytes <= ALLOWANCE_BYTES) {
-            return;
+        if (!removeIfAuthenticated(context) && receivedBytes > ALLOWANCE_BYTES) {
+            reserveMemory(context);
         }
-        boolean fits = memory.addLoginBytes(receivedBytes - countedBytes);
-        countedBytes = receivedBytes;
+    }
+
+    /// Pauses reading, and retries every second, if the shared memory has no room for the input.
+    private void reserveMemory(ChannelHandlerContext context) {
+        boolean fits = memory.tryAddLoginBytes(receivedBytes - countedBytes);
         if (fits) {
-            setPaused(context, receivedBytes >= MAX_BYTES);
-        } else {
-            reject(context, "clients that have not logged in use too much memory");
+            countedBytes = receivedBytes;
+        } else if (retry == null) {
+            retry = context.executor().schedule(() -> onRetry(context), 1, TimeUnit.SECONDS);
+        }
+        setPaused(context, !fits || receivedBytes >= MAX_BYTES);
+    }
+
+    private void onRetry(ChannelHandlerContext context) {
+        retry = null;
+        if (!removeIfAuthenticated(context)) {
+            reserveMemory(context);
         }
     }
 
@@ -107,8 +120,15 @@ final class LoginGuard extends ReadGate {
         if (timeout != null) {
             timeout.cancel(false);
         }
+        if (retry != null) {
+            retry.cancel(false);
+        }
         if (countedBytes > 0) {
-            memory.addLoginBytes(-countedBytes);
+            memory.releaseLoginBytes(countedBytes);
+        }
+        if (context.channel().config().getRecvByteBufAllocator()
+                instanceof LoginReadAllocator reads) {
+            reads.onLoggedIn();
         }
         setPaused(context, false);
     }

@@ -4,6 +4,7 @@ import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.HeadPort.Encryption;
 import io.mainstay.head.base.TlsKeyFiles;
+import io.mainstay.head.base.TlsSettings;
 
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +65,7 @@ public record TcpPort(String id, String scheme, String host, int port, @Nullable
                         ? null
                         : new Tls(
                                 keys,
-                                null,
+                                TlsSettings.clientCa(context.settings()),
                                 false,
                                 List.of(),
                                 port.acceptsPlaintext(context.settings())));

@@ -7,7 +7,6 @@ import io.mainstay.head.base.TlsKeyMaterial.InvalidFileException;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
@@ -33,6 +32,7 @@ import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SniHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.Mapping;
@@ -56,6 +56,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
 
 /// Accepts connections for a binary protocol on one or more ports.
 ///
@@ -72,12 +73,6 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
 
     /// The time that clients get to read the shutdown notice.
     private static final long SHUTDOWN_NOTICE_SECONDS = 2;
-
-    private static final int MIN_READ_BYTES = 512;
-    private static final int FIRST_READ_BYTES = 4 << 10;
-
-    /// Large enough that most large frames arrive in one read, which avoids copying them.
-    private static final int MAX_READ_BYTES = 256 << 10;
 
     private static final int BACKLOG = 4096;
 
@@ -159,10 +154,6 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .childOption(ChannelOption.TCP_NODELAY, true)
                         .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
-                        .childOption(
-                                ChannelOption.RECVBUF_ALLOCATOR,
-                                new AdaptiveRecvByteBufAllocator(
-                                        MIN_READ_BYTES, FIRST_READ_BYTES, MAX_READ_BYTES))
                         .childHandler(
                                 new ChannelInitializer<SocketChannel>() {
                                     @Override
@@ -236,7 +227,11 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
         if (tls != null) {
             channel.pipeline().addLast(tls.apply(channel.alloc()));
         }
-        if (!connection.isAuthenticated()) {
+        LoginReadAllocator reads = new LoginReadAllocator();
+        channel.config().setRecvByteBufAllocator(reads);
+        if (connection.isAuthenticated()) {
+            reads.onLoggedIn();
+        } else {
             channel.pipeline().addLast(new LoginGuard(name, connection, ConnectionMemory.PROCESS));
         }
         if (!limits.idleTimeout().isZero()) {
@@ -256,6 +251,13 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
     public static ChannelHandlerContext writeContext(ChannelHandlerContext handlerContext) {
         ChannelHandlerContext first = handlerContext.pipeline().context(IdleTimeoutHandler.class);
         return first == null ? handlerContext : first;
+    }
+
+    /// Returns a connection's TLS session, or `null` for plaintext. It has the client's certificate
+    /// once the protocol has received its first bytes.
+    public static @Nullable SSLSession tlsSession(Channel channel) {
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        return tls == null ? null : tls.engine().getSession();
     }
 
     private void onClosed(SocketChannel channel) {

@@ -3,7 +3,9 @@ package io.mainstay.head.tcp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 
 import org.junit.jupiter.api.Test;
@@ -106,14 +108,42 @@ class ConnectionGuardsTest {
     @Test
     void clientsWithoutLoginShareALimitThatSparesOrdinaryLogins() {
         List<Client> crowd =
-                Stream.generate(() -> new Client(false).send(MIB / 4)).limit(6).toList();
+                Stream.generate(() -> new Client(false).send(MIB / 5)).limit(7).toList();
 
         assertThat(crowd)
-                .extracting(client -> client.channel.isOpen())
-                .containsExactly(true, true, true, true, false, false);
-        assertThat(new Client(false).send(LoginGuard.ALLOWANCE_BYTES).channel.isOpen()).isTrue();
+                .extracting(Client::isRead)
+                .containsExactly(true, true, true, true, true, false, false);
+        assertThat(crowd).allMatch(client -> client.channel.isOpen());
+        assertThat(new Client(false).send(LoginGuard.ALLOWANCE_BYTES).isRead()).isTrue();
+
+        Client verified = crowd.get(5);
+        verified.authenticated = true;
+        verified.channel.flush();
+        assertThat(verified.isRead()).isTrue();
+
+        pass(1, crowd.getLast());
+        assertThat(crowd.getLast().isRead()).isFalse();
         crowd.getFirst().channel.close();
-        assertThat(new Client(false).send(MIB / 4).channel.isOpen()).isTrue();
+        pass(1, crowd.getLast());
+        assertThat(crowd.getLast().isRead()).isTrue();
+    }
+
+    @Test
+    void readsAreSmallUntilTheLogin() {
+        Client client = new Client(false);
+        LoginReadAllocator reads = new LoginReadAllocator();
+        client.channel.config().setRecvByteBufAllocator(reads);
+        RecvByteBufAllocator.ExtendedHandle handle = reads.newHandle();
+        handle.attemptedBytesRead(handle.guess());
+        handle.lastBytesRead(handle.guess());
+        assertThat(handle.allocate(UnpooledByteBufAllocator.DEFAULT).capacity())
+                .isLessThan(LoginGuard.ALLOWANCE_BYTES);
+
+        client.authenticated = true;
+        client.channel.flush();
+
+        assertThat(handle.allocate(UnpooledByteBufAllocator.DEFAULT).capacity())
+                .isGreaterThan(LoginGuard.ALLOWANCE_BYTES);
     }
 
     @Test

@@ -4,38 +4,39 @@ import io.mainstay.access.api.Principal;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.GuestRule;
+import io.mainstay.head.base.ClientLogin;
+import io.mainstay.head.base.LoginThrottle;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
+import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /// Authenticates an HTTP request and passes its principal to the handler. Responds with 401 for
 /// missing or invalid credentials, and with 503 if they cannot be checked now.
 ///
-/// At most [#MAX_PENDING] slow checks are pending, so that a flood of wrong passwords gets error
-/// responses instead of exhausting the node's memory. Thread-safe; the handler runs on the
-/// request's event loop.
+/// A request without an `Authorization` header logs in with its certificate or by its address (see
+/// [ClientLogin]). A browser supplies both to any page, so the certificate does not count for a cross-site
+/// request, and the address not for any browser. Thread-safe; the handler runs on the request's event loop.
 public final class HttpAuthGate {
-
-    /// Max number of concurrent slow checks.
-    public static final int MAX_PENDING = 256;
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpAuthGate.class);
     private static final String MISSING_CREDENTIALS =
             "Authentication required: send Basic credentials or a Bearer token.";
     private static final String INVALID_CREDENTIALS = "Invalid user name, password or token.";
-    private static final String BUSY = "Too many pending password checks; retry in a second.";
+    private static final String UNKNOWN_CERTIFICATE = "The client certificate names no user.";
+    private static final String BUSY =
+            "Too many pending password checks or failed logins; retry in a second.";
 
     private final Authenticator authenticator;
     private final RejectionHandler rejectionHandler;
-    private final AtomicInteger pending = new AtomicInteger();
 
     /// Sends a head's error response. Called on the request's event loop, before the body is read.
     public interface RejectionHandler {
@@ -70,42 +71,52 @@ public final class HttpAuthGate {
         return "Basic realm=\"" + realm + "\", charset=\"UTF-8\"";
     }
 
+    /// Returns the login of the request's client.
+    public static ClientLogin login(Authenticator authenticator, HttpServerRequest request) {
+        return new ClientLogin(authenticator, RemoteAddresses.of(request), request.sslSession());
+    }
+
     /// Authenticates the request. Call on the request's event loop, before the body is read.
     public void authenticate(HttpServerRequest request, Handler<Principal> onAuthenticated) {
-        AuthCredentials credentials =
-                AuthCredentials.parse(request.headers().get(HttpHeaders.AUTHORIZATION));
-        if (credentials == null) {
-            if (authenticator.isRequired()) {
-                rejectionHandler.reject(request, 401, MISSING_CREDENTIALS);
-            } else {
-                onAuthenticated.handle(Principal.ANONYMOUS);
-            }
-            return;
-        }
-        AuthResult fastResult = authenticator.checkFast(credentials);
-        if (fastResult instanceof AuthResult.NeedsFullCheck) {
-            checkAsync(request, credentials, onAuthenticated);
+        String header = request.headers().get(HttpHeaders.AUTHORIZATION);
+        AuthCredentials credentials = AuthCredentials.parse(header);
+        if (credentials != null) {
+            ClientLogin login = login(authenticator, request);
+            new PendingLogin(request, INVALID_CREDENTIALS, onAuthenticated)
+                    .start(done -> verify(request, login, credentials, done));
+        } else if (!authenticator.isRequired()) {
+            Principal user =
+                    request.isSSL() && !isCrossSite(request)
+                            ? certificateUser(login(authenticator, request))
+                            : null;
+            onAuthenticated.handle(user == null ? Principal.ANONYMOUS : user);
+        } else if (header == null && !isCrossSite(request)) {
+            authenticateImplicitly(request, onAuthenticated);
         } else {
-            onAuthResult(request, fastResult, onAuthenticated);
+            rejectionHandler.reject(request, 401, MISSING_CREDENTIALS);
         }
     }
 
-    private void checkAsync(
+    private static @Nullable Principal certificateUser(ClientLogin login) {
+        return login.hasCertificate() ? login.implicitUser() : null;
+    }
+
+    private void verify(
             HttpServerRequest request,
+            ClientLogin login,
             AuthCredentials credentials,
-            Handler<Principal> onAuthenticated) {
-        if (pending.incrementAndGet() > MAX_PENDING) {
-            pending.decrementAndGet();
-            rejectionHandler.reject(request, 503, BUSY);
-            return;
-        }
-        Context loop = Vertx.currentContext();
-        request.pause();
-        authenticator.check(
+            Consumer<AuthResult> done) {
+        login.authenticate(
                 credentials,
                 result -> {
-                    pending.decrementAndGet();
-                    if (result instanceof AuthResult.Denied) {
+                    if (result instanceof AuthResult.Granted(Principal user)
+                            && !login.isAllowed(user)) {
+                        login.reject(() -> done.accept(new AuthResult.Denied()));
+                        return;
+                    }
+                    if (result instanceof AuthResult.Denied
+                            && authenticator.checkFast(credentials)
+                                    instanceof AuthResult.NeedsFullCheck) {
                         // The password hashing rate bounds these log lines, however many requests
                         // arrive.
                         LOG.warn(
@@ -113,28 +124,93 @@ public final class HttpAuthGate {
                                 credentials,
                                 request.remoteAddress());
                     }
-                    loop.runOnContext(
-                            ignored -> {
-                                onAuthResult(request, result, onAuthenticated);
-                                request.resume();
-                            });
+                    done.accept(result);
                 });
     }
 
-    private void onAuthResult(
-            HttpServerRequest request, AuthResult result, Handler<Principal> onAuthenticated) {
-        switch (result) {
-            case AuthResult.Granted granted -> {
-                if (GuestRule.isAllowed(granted.principal().name(), RemoteAddresses.of(request))) {
-                    onAuthenticated.handle(granted.principal());
-                } else {
-                    rejectionHandler.reject(request, 401, INVALID_CREDENTIALS);
-                }
+    private void authenticateImplicitly(
+            HttpServerRequest request, Handler<Principal> onAuthenticated) {
+        ClientLogin login = login(authenticator, request);
+        Principal user = login.implicitUser();
+        if (user != null && (user.networkClient() == null || isFromItsOwnAddress(request))) {
+            onAuthenticated.handle(user);
+        } else if (login.hasCertificate()) {
+            new PendingLogin(request, UNKNOWN_CERTIFICATE, onAuthenticated)
+                    .start(done -> login.reject(() -> done.accept(new AuthResult.Denied())));
+        } else {
+            rejectionHandler.reject(request, 401, MISSING_CREDENTIALS);
+        }
+    }
+
+    /// Whether a browser sent the request for a page of another origin (CSRF). Over TLS, browsers
+    /// say so for every method.
+    private static boolean isCrossSite(HttpServerRequest request) {
+        String site = request.getHeader("Sec-Fetch-Site");
+        return site != null && !site.equals("same-origin") && !site.equals("none");
+    }
+
+    /// Whether the request originates at the address that it came from. That of a proxy does not.
+    /// Neither may that of a browser: with DNS rebinding, a foreign page appears same-origin.
+    private static boolean isFromItsOwnAddress(HttpServerRequest request) {
+        MultiMap headers = request.headers();
+        String agent = headers.get(HttpHeaders.USER_AGENT);
+        return !headers.contains("Forwarded")
+                && !headers.contains("X-Forwarded-For")
+                && !headers.contains(HttpHeaders.ORIGIN)
+                && (agent == null || !agent.startsWith("Mozilla/"));
+    }
+
+    /// Pauses a request until its result is known. Most results are known at once.
+    private final class PendingLogin {
+
+        private final HttpServerRequest request;
+        private final String deniedMessage;
+        private final Handler<Principal> onAuthenticated;
+        private final Thread loopThread = Thread.currentThread();
+        private final Context loop = Vertx.currentContext();
+
+        // Confined to the event loop.
+        private boolean isPaused;
+        private @Nullable AuthResult immediate;
+
+        PendingLogin(
+                HttpServerRequest request,
+                String deniedMessage,
+                Handler<Principal> onAuthenticated) {
+            this.request = request;
+            this.deniedMessage = deniedMessage;
+            this.onAuthenticated = onAuthenticated;
+        }
+
+        void start(LoginThrottle.Verification verification) {
+            verification.run(this::onResult);
+            if (immediate == null) {
+                isPaused = true;
+                request.pause();
+            } else {
+                respond(immediate);
             }
-            case AuthResult.Denied denied ->
-                    rejectionHandler.reject(request, 401, INVALID_CREDENTIALS);
-            case AuthResult.NeedsFullCheck unsure -> rejectionHandler.reject(request, 503, BUSY);
-            case AuthResult.Unavailable unavailable -> rejectionHandler.reject(request, 503, BUSY);
+        }
+
+        private void onResult(AuthResult result) {
+            if (Thread.currentThread() == loopThread && !isPaused) {
+                immediate = result;
+            } else {
+                loop.runOnContext(
+                        _ -> {
+                            respond(result);
+                            request.resume();
+                        });
+            }
+        }
+
+        private void respond(AuthResult result) {
+            switch (result) {
+                case AuthResult.Granted(Principal principal) -> onAuthenticated.handle(principal);
+                case AuthResult.Denied _ -> rejectionHandler.reject(request, 401, deniedMessage);
+                case AuthResult.NeedsFullCheck _, AuthResult.Unavailable _ ->
+                        rejectionHandler.reject(request, 503, BUSY);
+            }
         }
     }
 }

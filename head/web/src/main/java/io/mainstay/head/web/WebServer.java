@@ -6,6 +6,7 @@ import io.mainstay.head.base.TlsKeyMaterial;
 import io.mainstay.head.base.TlsKeyMaterial.InvalidFileException;
 import io.mainstay.head.web.WebServerConfig.WebLimits;
 import io.netty.channel.ChannelPipeline;
+import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -20,6 +21,7 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.PemKeyCertOptions;
+import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.net.impl.ConnectionBase;
 
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,7 @@ import org.slf4j.LoggerFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -171,7 +174,7 @@ public final class WebServer implements AutoCloseable {
         TlsKeyFiles files = keyFiles(config);
         if (files != null && !config.tlsOptional()) {
             try {
-                options.setSsl(true).setUseAlpn(false).setKeyCertOptions(keyCertOptions(files));
+                enableTls(options.setUseAlpn(false), files, config.clientCa());
             } catch (InvalidFileException unusable) {
                 throw unavailable(config, unusable);
             }
@@ -179,8 +182,21 @@ public final class WebServer implements AutoCloseable {
         return options;
     }
 
+    /// Makes a Vert.x server require TLS.
+    ///
+    /// @param clientCa PEM file with the CAs of client certificates, or `null` to request none
+    public static void enableTls(
+            HttpServerOptions options, TlsKeyFiles files, @Nullable Path clientCa)
+            throws InvalidFileException {
+        options.setSsl(true).setKeyCertOptions(keyCertOptions(files));
+        if (clientCa != null) {
+            options.setTrustOptions(new PemTrustOptions().addCertPath(clientCa.toString()))
+                    .setClientAuth(io.vertx.core.http.ClientAuth.REQUEST);
+        }
+    }
+
     /// Returns a certificate and its key in a form that Vert.x reads, whatever the key's format.
-    public static PemKeyCertOptions keyCertOptions(TlsKeyFiles files) throws InvalidFileException {
+    private static PemKeyCertOptions keyCertOptions(TlsKeyFiles files) throws InvalidFileException {
         return new PemKeyCertOptions()
                 .setCertPath(files.certificate().toString())
                 .setKeyValue(
@@ -202,7 +218,12 @@ public final class WebServer implements AutoCloseable {
         }
         try {
             TlsKeyMaterial keys = TlsKeyMaterial.read("certificate", "key", files);
-            return SslContextBuilder.forServer(keys.key(), keys.chain()).build();
+            SslContextBuilder builder = SslContextBuilder.forServer(keys.key(), keys.chain());
+            Path clientCa = config.clientCa();
+            if (clientCa != null) {
+                builder.trustManager(clientCa.toFile()).clientAuth(ClientAuth.OPTIONAL);
+            }
+            return builder.build();
         } catch (InvalidFileException | SSLException unusable) {
             throw unavailable(config, unusable);
         }

@@ -6,6 +6,7 @@ import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadPort;
 import io.mainstay.head.base.TlsKeyFiles;
+import io.mainstay.head.base.TlsSettings;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ import java.time.Duration;
 /// @param certificate PEM file with the certificate chain; set both this and `key` for TLS, or
 ///     neither
 /// @param key PEM file with the private key
+/// @param clientCa PEM file with the CAs of client certificates, or `null` to request none
 /// @param tlsOptional whether a TLS port also serves clients that do not start with a TLS handshake
 /// @param limits see [WebLimits]
 public record WebServerConfig(
@@ -28,6 +30,7 @@ public record WebServerConfig(
         int port,
         @Nullable Path certificate,
         @Nullable Path key,
+        @Nullable Path clientCa,
         boolean tlsOptional,
         WebLimits limits) {
 
@@ -63,6 +66,7 @@ public record WebServerConfig(
                 port.port(context.settings()),
                 tls == null ? null : tls.certificate(),
                 tls == null ? null : tls.key(),
+                TlsSettings.clientCa(context.settings()),
                 port.acceptsPlaintext(context.settings()),
                 WebLimits.defaults().withBodyBytes(bodyBytes));
     }
@@ -76,7 +80,7 @@ public record WebServerConfig(
 
     /// Returns a configuration without TLS and with the default limits.
     public static WebServerConfig plain(String head, String host, int port) {
-        return new WebServerConfig(head, host, port, null, null, false, WebLimits.defaults());
+        return new WebServerConfig(head, host, port, null, null, null, false, WebLimits.defaults());
     }
 
     public boolean isTls() {

@@ -187,6 +187,7 @@ class WebServerTest {
                         0,
                         null,
                         null,
+                        null,
                         false,
                         usual.limits().withHeaderTimeout(Duration.ofSeconds(5)));
         try (WebServer server =
@@ -297,7 +298,7 @@ class WebServerTest {
                         when password.equals("known") ->
                         new AuthResult.Granted(new Principal(user, Role.SERVICE));
                 case AuthCredentials.Basic basic -> new AuthResult.NeedsFullCheck();
-                case AuthCredentials.Bearer _, AuthCredentials.Certificate _ ->
+                case AuthCredentials.Bearer _, AuthCredentials.VerifiedName _ ->
                         new AuthResult.Denied();
             };
         }

@@ -59,23 +59,31 @@ final class ClientIdentities {
     /// Adds the identity for the credentials of an `auth` request. Returns false if the scheme is
     /// unknown or the credentials are rejected.
     boolean authenticate(String scheme, byte[] credentials) {
-        String text = new String(credentials, StandardCharsets.UTF_8);
-        int colon = text.indexOf(':');
+
         if (!scheme.equals("digest") || all.size() >= MAX_IDENTITIES) {
             // The ip identity comes from the socket, so an auth request for it is a harmless no-op.
             return scheme.equals("ip");
         }
-        String user = colon < 0 ? text : text.substring(0, colon);
-        String digest = user + ":" + hash(credentials);
-        String superDigest = superUsers.digest();
-        if (!superDigest.isEmpty()
-                && MessageDigest.isEqual(
-                        digest.getBytes(StandardCharsets.UTF_8),
-                        superDigest.getBytes(StandardCharsets.UTF_8))) {
+
+        if (isSuperUser(credentials)) {
             add(AclIdentity.SUPER);
         }
-        add(new AclIdentity("digest", digest));
+        add(new AclIdentity("digest", digest(credentials)));
         return true;
+    }
+
+    boolean isSuperUser(byte[] credentials) {
+        String superDigest = superUsers.digest();
+        return !superDigest.isEmpty()
+                && MessageDigest.isEqual(
+                        digest(credentials).getBytes(StandardCharsets.UTF_8),
+                        superDigest.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static String digest(byte[] credentials) {
+        String text = new String(credentials, StandardCharsets.UTF_8);
+        int colon = text.indexOf(':');
+        return (colon < 0 ? text : text.substring(0, colon)) + ":" + hash(credentials);
     }
 
     private static String hash(byte[] credentials) {

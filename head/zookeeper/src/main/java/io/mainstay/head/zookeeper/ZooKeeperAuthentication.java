@@ -1,9 +1,12 @@
 package io.mainstay.head.zookeeper;
 
+import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.Role;
 import io.mainstay.coordination.tree.AclIdentity;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
-import io.mainstay.head.base.GuestRule;
+import io.mainstay.head.base.CertificateName;
+import io.mainstay.head.base.ClientLogin;
 import io.mainstay.head.zookeeper.ReplyOrder.PendingRequest;
 import io.mainstay.head.zookeeper.wire.JuteReader;
 import io.mainstay.head.zookeeper.wire.MalformedRecordException;
@@ -15,11 +18,12 @@ import org.slf4j.LoggerFactory;
 
 import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import javax.security.auth.x500.X500Principal;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 
@@ -29,11 +33,19 @@ final class ZooKeeperAuthentication {
 
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperAuthentication.class);
 
+    /// The user that a DIGEST-MD5 response names.
+    private static final Pattern SASL_USER = Pattern.compile("(?i)username(?:=\"([^\"\\\\]*)\")?");
+
+    /// The result of a SASL step that has not failed. Its principal is not used.
+    private static final AuthResult STEP_ACCEPTED =
+            new AuthResult.Granted(new Principal("", Role.CLIENT));
+
     private final ZooKeeperConnection connection;
     private final ZooKeeperHead head;
     private final ClientIdentities identities;
     private final ZooKeeperAuthorizer authorizer;
     private final @Nullable SocketAddress remote;
+    private ClientLogin login;
     private @Nullable SaslServer sasl;
 
     ZooKeeperAuthentication(
@@ -46,6 +58,8 @@ final class ZooKeeperAuthentication {
         this.head = head;
         this.identities = new ClientIdentities(address, head.superUsers());
         this.authorizer = new ZooKeeperAuthorizer(head.authenticator());
+        this.login = new ClientLogin(head.authenticator(), remote, null);
+        authorizer.setImplicitLogin(login);
     }
 
     List<AclIdentity> identities() {
@@ -63,13 +77,11 @@ final class ZooKeeperAuthentication {
 
     /// Adds the `x509` identity if the client presented a certificate.
     void onTlsHandshake(SSLSession tls) {
-        try {
-            if (tls.getPeerCertificates()[0] instanceof X509Certificate certificate) {
-                identities.add(
-                        new AclIdentity("x509", certificate.getSubjectX500Principal().getName()));
-            }
-        } catch (SSLPeerUnverifiedException none) {
-            LOG.debug("No TLS certificate from {}", connection);
+        login = new ClientLogin(head.authenticator(), remote, tls);
+        authorizer.setImplicitLogin(login);
+        X500Principal subject = CertificateName.subject(tls);
+        if (subject != null) {
+            identities.add(new AclIdentity("x509", subject.getName()));
         }
     }
 
@@ -91,21 +103,34 @@ final class ZooKeeperAuthentication {
         }
         var credentials =
                 new AuthCredentials.Basic(pair.substring(0, colon), pair.substring(colon + 1));
-        AuthResult fastResult = head.authenticator().checkFast(credentials);
-        if (fastResult instanceof AuthResult.NeedsFullCheck) {
-            head.authenticator()
-                    .check(
-                            credentials,
-                            result ->
-                                    connection.execute(
+        login.verify(
+                credentials,
+                result ->
+                        runOnLoop(
+                                () -> {
+                                    Runnable respond =
                                             () ->
                                                     respond(
                                                             xid,
                                                             scheme,
                                                             onAuthResult(result, authData),
-                                                            request)));
+                                                            request);
+                                    // Other digests are meant for ACLs.
+                                    if (result instanceof AuthResult.Denied
+                                            && !authorizer.isLoggedIn()
+                                            && !identities.isSuperUser(authData)) {
+                                        login.reject(() -> runOnLoop(respond));
+                                    } else {
+                                        respond.run();
+                                    }
+                                }));
+    }
+
+    private void runOnLoop(Runnable task) {
+        if (connection.inEventLoop()) {
+            task.run();
         } else {
-            respond(xid, scheme, onAuthResult(fastResult, authData), request);
+            connection.execute(task);
         }
     }
 
@@ -115,7 +140,7 @@ final class ZooKeeperAuthentication {
     private boolean onAuthResult(AuthResult result, byte[] authData) {
         switch (result) {
             case AuthResult.Granted(var principal) -> {
-                if (GuestRule.isAllowed(principal.name(), remote)) {
+                if (login.isAllowed(principal)) {
                     authorizer.logIn(principal);
                 } else {
                     LOG.info(
@@ -151,10 +176,32 @@ final class ZooKeeperAuthentication {
     void handleSasl(int xid, JuteReader in) throws MalformedRecordException {
         byte[] sent = in.readBuffer();
         byte[] token = sent == null ? new byte[0] : sent;
-        connection.order().submitExclusive(request -> evaluateSasl(xid, token, request));
+        connection.order().submitExclusive(request -> throttleSasl(xid, token, request));
     }
 
-    private void evaluateSasl(int xid, byte[] token, PendingRequest request) {
+    private void throttleSasl(int xid, byte[] token, PendingRequest request) {
+
+        if (token.length == 0) {
+            // The first step, which only asks for the challenge.
+            onSaslResult(xid, evaluateSasl(xid, token, request));
+        } else {
+            login.authenticate(
+                    saslUser(token),
+                    done -> runOnLoop(() -> done.accept(evaluateSasl(xid, token, request))),
+                    result -> runOnLoop(() -> onSaslResult(xid, result)));
+        }
+    }
+
+    /// Returns the name to throttle a response under. All unusual spellings share the empty name, so
+    /// that they give a guesser no further attempts.
+    private static String saslUser(byte[] token) {
+        Matcher user = SASL_USER.matcher(new String(token, StandardCharsets.UTF_8));
+        String name = user.find() ? user.group(1) : null;
+        return name == null || user.find() ? "" : name;
+    }
+
+    /// Completes the request unless the step is denied.
+    private AuthResult evaluateSasl(int xid, byte[] token, PendingRequest request) {
         long zxid = head.coordination().tree().zxid();
         try {
             SaslServer server = sasl == null ? head.saslUsers().newServer() : sasl;
@@ -170,8 +217,19 @@ final class ZooKeeperAuthentication {
             }
             request.complete(
                     connection.replies().success(xid, zxid, out -> out.writeBuffer(challenge)));
+            return STEP_ACCEPTED;
         } catch (SaslException error) {
             LOG.info("SASL authentication failed for {}: {}", connection, error.getMessage());
+            return new AuthResult.Denied();
+        }
+    }
+
+    private void onSaslResult(int xid, AuthResult result) {
+        if (result instanceof AuthResult.Unavailable) {
+            // The client authenticates again when it reconnects.
+            connection.close();
+        } else if (result instanceof AuthResult.Denied) {
+            long zxid = head.coordination().tree().zxid();
             // The Java client ignores the error code. It reports AuthFailed for a null token, and
             // takes a response without a token for a broken connection.
             connection.sendAndClose(

@@ -7,6 +7,7 @@ import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
 import io.mainstay.access.api.Role;
 import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.ClientLogin;
 import io.mainstay.head.base.ConnectionPrincipal;
 
 import org.jspecify.annotations.Nullable;
@@ -27,9 +28,38 @@ final class ZooKeeperAuthorizer {
     /// Once a user has logged in, its role decides, also after the user is deleted.
     private boolean hasUser;
 
+    /// The user of the client's certificate or of a network rule. It applies while the client has
+    /// not logged in with credentials.
+    private final ConnectionPrincipal implicitUser;
+
+    /// Finds the implicit user; `null` once it has, so that losing access is final.
+    private @Nullable ClientLogin implicitLogin;
+
     ZooKeeperAuthorizer(Authenticator authenticator) {
         this.authenticator = authenticator;
         this.user = new ConnectionPrincipal(authenticator);
+        this.implicitUser = new ConnectionPrincipal(authenticator);
+    }
+
+    /// Call before the first request.
+    void setImplicitLogin(ClientLogin login) {
+        implicitLogin = login;
+    }
+
+    private @Nullable Principal implicitUser() {
+        Principal found = implicitLogin == null ? null : implicitLogin.implicitUser();
+        if (found != null) {
+            implicitUser.logIn(found);
+            implicitLogin = null;
+        }
+        return implicitUser.current();
+    }
+
+    private @Nullable Principal principal() {
+        if (hasUser) {
+            return user.current();
+        }
+        return configured == null ? implicitUser() : configured;
     }
 
     void logIn(Principal principal) {
@@ -43,7 +73,7 @@ final class ZooKeeperAuthorizer {
     }
 
     boolean isLoggedIn() {
-        return configured != null || user.current() != null;
+        return configured != null || principal() != null;
     }
 
     boolean canRead() {
@@ -58,7 +88,7 @@ final class ZooKeeperAuthorizer {
         if (!authenticator.isRequired()) {
             return true;
         }
-        Principal principal = hasUser ? user.current() : configured;
+        Principal principal = principal();
         return principal != null && Authorizer.authorize(principal, action, ZNODES).isAllowed();
     }
 }

@@ -360,6 +360,10 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
         inbox.add(0, task);
     }
 
+    boolean inEventLoop() {
+        return channel().eventLoop().inEventLoop();
+    }
+
     private void onInboxDrained() {
         order.advance();
         updateAutoRead();

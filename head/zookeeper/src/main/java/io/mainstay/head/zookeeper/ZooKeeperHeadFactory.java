@@ -10,6 +10,7 @@ import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationTrees;
 import io.mainstay.coordination.api.EnsembleMembers;
 import io.mainstay.coordination.api.TreeQuorums;
+import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
@@ -24,6 +25,8 @@ import io.mainstay.head.tcp.TcpPort;
 import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.platform.Threads;
 
+import org.jspecify.annotations.Nullable;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +34,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /// Declares the ports and settings of the ZooKeeper protocol server, and starts it.
@@ -110,12 +114,12 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
                         Type.PATH,
                         CLIENT_CA,
                         "",
-                        "PEM file with the CAs for ZooKeeper client certificates; ACLs refer to these clients with the x509 scheme."),
+                        "PEM file with the CAs for ZooKeeper client certificates; ACLs refer to these clients with the x509 scheme. Replaces tls.client-ca on this port; unless it is the same file, these certificates do not log in as users."),
                 Setting.choice(
                         CLIENT_CERTIFICATE,
                         "optional",
                         List.of("optional", "required"),
-                        "Whether ZooKeeper clients must present a certificate; applies if zookeeper-tls.client-ca is set."),
+                        "Whether ZooKeeper clients must present a certificate; applies if zookeeper-tls.client-ca or tls.client-ca is set."),
                 Setting.of(
                                 Type.TEXT,
                                 SUPER_DIGEST,
@@ -298,16 +302,29 @@ public final class ZooKeeperHeadFactory implements HeadFactory {
                         Set.copyOf(values.list(SASL_SUPER_USERS)),
                         values.isOn(SKIP_ACL)),
                 saslUsers,
-                PortAuthenticator.of(context, AuthPort.ZOOKEEPER),
+                authenticator(context),
                 new ReadOnlyModeTracker(coordination, clients),
                 context.platform().clock());
+    }
+
+    /// Certificates from the port's own CA are identities for ACLs, and their names are not users.
+    private static Authenticator authenticator(HeadContext context) {
+        PortAuthenticator users = PortAuthenticator.of(context, AuthPort.ZOOKEEPER);
+        return Objects.equals(
+                        clientCa(context.settings()), TlsSettings.clientCa(context.settings()))
+                ? users
+                : users.withoutCertificates();
+    }
+
+    private static @Nullable Path clientCa(SettingValues values) {
+        return values.path(CLIENT_CA).orElse(TlsSettings.clientCa(values));
     }
 
     private static TcpPort port(HeadContext context, HeadPort headPort) {
         SettingValues values = context.settings();
         TcpPort port = TcpPort.of(context, headPort, headPort.id());
         TcpPort.Tls tls = port.tls();
-        Path ca = values.path(CLIENT_CA).orElse(null);
+        Path ca = clientCa(values);
         return tls == null || ca == null
                 ? port
                 : new TcpPort(

@@ -1,10 +1,38 @@
 package io.mainstay.head.base.jwt;
 
+import com.nimbusds.jose.util.JSONObjectUtils;
+
+import org.jspecify.annotations.Nullable;
+
+import java.text.ParseException;
+import java.util.concurrent.TimeUnit;
+
 /// The result of verifying a JWT.
 public sealed interface JwtResult {
 
     /// @param claims the token's payload, a JSON object
-    record Verified(String claims) implements JwtResult {}
+    record Verified(String claims) implements JwtResult {
+
+        /// Returns a claim, or `null` if it is missing or not a string.
+        public @Nullable String stringClaim(String name) {
+            return claim(name) instanceof String value ? value : null;
+        }
+
+        /// Returns the Unix time at which the token expires.
+        public long expiryMs() {
+            return claim("exp") instanceof Number seconds
+                    ? TimeUnit.SECONDS.toMillis(seconds.longValue())
+                    : 0;
+        }
+
+        private @Nullable Object claim(String name) {
+            try {
+                return JSONObjectUtils.parse(claims).get(name);
+            } catch (ParseException impossible) {
+                throw new IllegalStateException("The verified claims are not JSON", impossible);
+            }
+        }
+    }
 
     record Rejected(String reason) implements JwtResult {}
 

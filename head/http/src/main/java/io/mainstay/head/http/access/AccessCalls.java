@@ -3,6 +3,9 @@ package io.mainstay.head.http.access;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.AccessOutcome;
 import io.mainstay.access.api.AuthPort;
+import io.mainstay.access.api.ClientProtocol;
+import io.mainstay.access.api.NetworkRule;
+import io.mainstay.access.api.Resource;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
@@ -28,7 +31,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /// `/api/v1/access`: shows which ports require authentication and which clients use the open ones,
-/// and closes or opens a port by name. A closed port requires credentials.
+/// and closes or opens a port, for this machine or for networks. A closed port requires credentials.
 final class AccessCalls {
 
     private static final int BODY_BYTES = 4 << 10;
@@ -81,7 +84,15 @@ final class AccessCalls {
                         access.isAuthRequired(),
                         ports.describe(),
                         keptOpen,
+                        networkRules(request),
                         unauthenticatedClients(request)));
+    }
+
+    private List<NetworkRuleJson> networkRules(AdminRequest request) {
+        return access.networkRules().stream()
+                .filter(rule -> request.principal().canAccess(rule.namespace()))
+                .map(NetworkRuleJson::of)
+                .toList();
     }
 
     /// Lists the clients of ports that do not require credentials. Those ports ignore credentials,
@@ -136,43 +147,115 @@ final class AccessCalls {
                 body -> {
                     List<String> close = body.stringList("close");
                     List<String> open = body.stringList("open");
+                    List<String> networks = body.stringList("networks");
+                    String role = body.string("role");
+                    String namespace = body.string("namespace");
                     body.rejectUnknownFields();
+                    if ((role != null || namespace != null) && (open == null || networks == null)) {
+                        throw new BadRequestException(
+                                "body",
+                                "'role' and 'namespace' apply only when a port is opened to networks",
+                                "open with networks");
+                    }
                     if ((close == null) == (open == null)) {
                         throw new BadRequestException(
                                 "body", "specify exactly one of 'close' and 'open'", "close, open");
                     }
                     if (close != null) {
-                        List<AuthPort> requested = parsePorts(close);
-                        access.closePorts(requested, responder(request, true, requested));
+                        close(
+                                request,
+                                NetworkRuleParser.protocols(close),
+                                networks == null
+                                        ? List.of()
+                                        : NetworkRuleParser.networks(networks));
+                    } else if (open != null && networks != null) {
+                        openToNetworks(
+                                request,
+                                NetworkRuleParser.rules(
+                                        NetworkRuleParser.protocols(open),
+                                        NetworkRuleParser.networks(networks),
+                                        role == null ? "" : role,
+                                        namespace == null
+                                                ? Resource.DEFAULT_NAMESPACE
+                                                : namespace));
                     } else if (open != null) {
                         open(request, parsePorts(open));
                     }
                 });
     }
 
+    private void openToNetworks(AdminRequest request, List<NetworkRule> rules) {
+        List<String> names =
+                rules.stream().map(rule -> rule.protocol().externalName()).distinct().toList();
+        String description =
+                "access without credentials: "
+                        + rules.stream()
+                                .map(NetworkRule::describe)
+                                .collect(Collectors.joining(", "));
+        access.putNetworkRules(
+                rules,
+                UserChangeResponses.responder(
+                        request,
+                        description,
+                        200,
+                        revision -> new ChangedPortsJson(null, names, revision)));
+    }
+
+    /// @param networks empty to close the ports to all networks, and to this machine
+    private void close(
+            AdminRequest request, List<ClientProtocol> protocols, List<String> networks) {
+        List<String> names = protocols.stream().map(ClientProtocol::externalName).toList();
+        String scope = networks.isEmpty() ? "" : " for " + String.join(", ", networks);
+        Consumer<AccessOutcome> done =
+                UserChangeResponses.responder(
+                        request,
+                        "ports " + String.join(", ", names) + " = closed" + scope,
+                        200,
+                        revision -> new ChangedPortsJson(names, null, revision));
+        List<AuthPort> local =
+                Arrays.stream(AuthPort.values())
+                        .filter(port -> names.contains(port.externalName()))
+                        .toList();
+        if (!networks.isEmpty()) {
+            access.removeNetworkRules(protocols, networks, done);
+        } else if (access.networkRules().stream()
+                .noneMatch(rule -> protocols.contains(rule.protocol()))) {
+            // This also works before an upgrade is finalized.
+            access.closePorts(local, done);
+        } else {
+            access.removeNetworkRules(
+                    protocols,
+                    networks,
+                    removed -> {
+                        if (removed instanceof AccessOutcome.Done) {
+                            access.closePorts(local, done);
+                        } else {
+                            done.accept(removed);
+                        }
+                    });
+        }
+    }
+
     private void open(AdminRequest request, List<AuthPort> requested) {
         if (requested.stream().noneMatch(ports::isExposed)) {
-            access.openPorts(requested, responder(request, false, requested));
+            access.openPorts(requested, openedResponder(request, requested));
         } else {
             request.respondError(
                     409,
                     "network",
                     "cannot open the port: other machines can reach it, so it requires credentials",
-                    "opening it on a node bound to loopback (for http, also without http.public-url)");
+                    "opening it to networks, or on a node bound to loopback (for http, also without http.public-url)");
         }
     }
 
-    private Consumer<AccessOutcome> responder(
-            AdminRequest request, boolean closed, List<AuthPort> ports) {
+    private static Consumer<AccessOutcome> openedResponder(
+            AdminRequest request, List<AuthPort> ports) {
         List<String> names = ports.stream().map(AuthPort::externalName).toList();
         return UserChangeResponses.responder(
                 request,
-                "ports " + String.join(", ", names) + " = " + (closed ? "closed" : "open"),
+                "ports " + String.join(", ", names) + " = open",
                 200,
-                revision ->
-                        closed
-                                ? new ChangedPortsJson(names, null, revision)
-                                : new ChangedPortsJson(null, names, revision));
+                revision -> new ChangedPortsJson(null, names, revision));
     }
 
     private static List<AuthPort> parsePorts(List<String> names) throws BadRequestException {
@@ -180,7 +263,12 @@ final class AccessCalls {
         for (String name : names) {
             AuthPort port = AuthPort.of(name);
             if (port == null) {
-                throw new BadRequestException("port", "unknown port '" + name + "'", portNames());
+                throw new BadRequestException(
+                        "port",
+                        ClientProtocol.of(name) == null
+                                ? "unknown port '" + name + "'"
+                                : "port '" + name + "' can be opened only to networks",
+                        portNames());
             }
             ports.add(port);
         }

@@ -8,4 +8,5 @@ record AccessJson(
         boolean users,
         Map<String, String> openTo,
         List<String> keptOpen,
+        List<NetworkRuleJson> networks,
         List<AnonymousClientJson> clients) {}

@@ -21,7 +21,13 @@ record BoundUserVhostGuard(AdminRequest request, TopologyView view) {
     }
 
     boolean isVisible(String vhost) {
-        return !request.principal().isBound() || view.permission(user(), vhost) != null;
+        return !request.principal().isBound()
+                || isOpen(vhost)
+                || view.permission(user(), vhost) != null;
+    }
+
+    private boolean isOpen(String vhost) {
+        return vhost.equals(request.principal().openVhost());
     }
 
     boolean authorizeAccess(String vhost) {
@@ -31,7 +37,7 @@ record BoundUserVhostGuard(AdminRequest request, TopologyView view) {
     boolean authorize(String vhost, Operation operation, String resource) {
         return !request.principal().isBound()
                 || require(
-                        view.isPermitted(user(), vhost, operation, resource),
+                        isOpen(vhost) || view.isPermitted(user(), vhost, operation, resource),
                         "%s '%s' in virtual host '%s'"
                                 .formatted(
                                         operation.name().toLowerCase(Locale.ROOT),
@@ -103,7 +109,7 @@ record BoundUserVhostGuard(AdminRequest request, TopologyView view) {
 
     private boolean authorizeWholeVhost(String vhost) {
         return require(
-                view.hasFullPermissions(user(), vhost),
+                isOpen(vhost) || view.hasFullPermissions(user(), vhost),
                 "change virtual host '"
                         + vhost
                         + "' or its policies, which needs '.*' to configure, write and read");

@@ -4,6 +4,7 @@ import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.AuthPort;
 import io.mainstay.access.api.Authorizer;
+import io.mainstay.access.api.NetworkClient;
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
@@ -41,6 +42,11 @@ public final class RegistryRoutes {
     /// Re-checks whether a principal that was authorized earlier can still read the namespace.
     private static boolean isStillAuthorized(
             AdminContext context, Principal principal, String namespace) {
+        NetworkClient client = principal.networkClient();
+        if (client != null) {
+            Principal admitted = context.get(AccessControl.class).admit(client);
+            return admitted != null && isVisible(admitted, namespace);
+        }
         if (principal.name().isEmpty()) {
             return !context.ports().requiresAuth(AuthPort.HTTP);
         }

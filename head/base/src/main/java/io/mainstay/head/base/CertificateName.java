@@ -1,6 +1,4 @@
-package io.mainstay.head.amqp;
-
-import io.mainstay.head.amqp.AmqpHeadConfig.LoginName;
+package io.mainstay.head.base;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,8 +12,12 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.security.auth.x500.X500Principal;
 
-/// Extracts the user name from a client certificate.
-final class CertificateUserName {
+/// The part of a client certificate that names its user, as RabbitMQ's `ssl_cert_login_from`.
+public enum CertificateName {
+    /// The whole subject in RFC 4514 format, such as `CN=orders,O=Shop`.
+    DISTINGUISHED_NAME,
+    /// The common name in the subject, as in `orders`.
+    COMMON_NAME;
 
     /// RabbitMQ's names for the attributes that RFC 4514 does not name.
     private static final Map<String, String> RABBIT_ATTRIBUTE_NAMES =
@@ -29,21 +31,24 @@ final class CertificateUserName {
                     "2.5.4.65", "PSEUDONYM",
                     "1.2.840.113549.1.9.1", "EMAILADDRESS");
 
-    private CertificateUserName() {}
+    /// @param setting `common-name` or `distinguished-name`
+    public static CertificateName parse(String setting) {
+        return setting.equals("common-name") ? COMMON_NAME : DISTINGUISHED_NAME;
+    }
 
-    /// Returns `null` if the client presented no certificate, or one without that name. The client
-    /// can then use other mechanisms.
-    static @Nullable String of(SSLSession session, LoginName source) {
+    /// Returns the subject of the certificate that TLS has verified, or `null` if the client
+    /// presented none.
+    public static @Nullable X500Principal subject(SSLSession session) {
         try {
-            X509Certificate certificate = (X509Certificate) session.getPeerCertificates()[0];
-            return of(certificate.getSubjectX500Principal(), source);
-        } catch (SSLPeerUnverifiedException e) {
+            return ((X509Certificate) session.getPeerCertificates()[0]).getSubjectX500Principal();
+        } catch (SSLPeerUnverifiedException none) {
             return null;
         }
     }
 
-    static @Nullable String of(X500Principal subject, LoginName source) {
-        return switch (source) {
+    /// Returns `null` if the subject lacks this part.
+    public @Nullable String of(X500Principal subject) {
+        return switch (this) {
             case DISTINGUISHED_NAME -> {
                 String name = subject.getName(X500Principal.RFC2253, RABBIT_ATTRIBUTE_NAMES);
                 yield name.isEmpty() ? null : name;

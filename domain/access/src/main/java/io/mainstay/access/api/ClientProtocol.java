@@ -1,0 +1,51 @@
+package io.mainstay.access.api;
+
+import io.mainstay.common.NumberedEnum;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.Locale;
+
+/// A protocol that clients log in to, on any of its ports.
+public enum ClientProtocol implements NumberedEnum {
+    /// The admin API, console and metrics.
+    HTTP(1),
+    EUREKA(2),
+    /// The registry's streaming protocol.
+    GRPC(3),
+    AMQP(4),
+    /// RabbitMQ's management API.
+    RABBITMQ(5),
+    RABBITMQ_METRICS(6),
+    KAFKA(7),
+    ZOOKEEPER(8),
+    /// dtm's API, over HTTP and gRPC.
+    DTM(9),
+    SEATA(10);
+
+    private final int number;
+
+    ClientProtocol(int number) {
+        this.number = number;
+    }
+
+    @Override
+    public int number() {
+        return number;
+    }
+
+    /// Returns the name used in commands, responses and metrics.
+    public String externalName() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /// Returns the protocol with that [#externalName], or `null`.
+    public static @Nullable ClientProtocol of(String externalName) {
+        for (ClientProtocol protocol : values()) {
+            if (protocol.externalName().equals(externalName)) {
+                return protocol;
+            }
+        }
+        return null;
+    }
+}

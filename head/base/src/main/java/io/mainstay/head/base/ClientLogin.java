@@ -1,0 +1,162 @@
+package io.mainstay.head.base;
+
+import io.mainstay.access.api.Principal;
+import io.mainstay.head.base.LoginThrottle.Verification;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.function.Consumer;
+
+import javax.net.ssl.SSLSession;
+import javax.security.auth.x500.X500Principal;
+
+/// Logs in one connection or request. Every head uses it, so that all count and throttle failures
+/// and share this precedence:
+///
+/// 1. Credentials that the client sends ([#authenticate]).
+/// 2. Its certificate ([#implicitUser]).
+/// 3. A network rule for its address (also [#implicitUser]).
+///
+/// The first one that is present decides. If it is invalid, the login fails.
+///
+/// Immutable. Callbacks run once, on any thread, perhaps before the method returns.
+public final class ClientLogin {
+
+    private final Authenticator authenticator;
+    private final LoginPolicy policy;
+    private final @Nullable SocketAddress remote;
+    private final @Nullable SSLSession tls;
+
+    /// @param remote the peer of the socket, never an address from a header
+    /// @param tls the session after its handshake; `null` for plaintext
+    public ClientLogin(
+            Authenticator authenticator, @Nullable SocketAddress remote, @Nullable SSLSession tls) {
+        this.authenticator = authenticator;
+        this.policy = authenticator.policy();
+        this.remote = remote;
+        this.tls = tls;
+    }
+
+    private @Nullable InetAddress address() {
+        return remote instanceof InetSocketAddress socket ? socket.getAddress() : null;
+    }
+
+    /// Applies the [GuestRule].
+    public boolean isAllowed(Principal user) {
+        return GuestRule.isAllowed(user.name(), remote);
+    }
+
+    /// Verifies credentials, and treats invalid ones as a failed login. The result is never
+    /// [AuthResult.NeedsFullCheck].
+    public void authenticate(AuthCredentials credentials, Consumer<AuthResult> done) {
+        verify(credentials, countingFailure(done));
+    }
+
+    /// Like [#authenticate], for credentials that may be meant for something other than a login.
+    /// Guesses are throttled, but no failure is counted.
+    public void verify(AuthCredentials credentials, Consumer<AuthResult> done) {
+        LoginThrottle throttle = policy.throttle();
+        InetAddress address = address();
+        if (throttle == null
+                || address == null
+                || !(credentials instanceof AuthCredentials.Basic(String user, String password))) {
+            // Only passwords can be guessed.
+            check(credentials, full -> authenticator.check(credentials, full), done);
+        } else if (throttle.hasToken(address, user)
+                && authenticator.checkFast(credentials) instanceof AuthResult.Granted granted) {
+            done.accept(granted);
+        } else {
+            Verification hashing =
+                    full ->
+                            throttle.hash(
+                                    address,
+                                    hashed -> authenticator.check(credentials, hashed),
+                                    full);
+            throttle.guess(
+                    address, user, password, result -> check(credentials, hashing, result), done);
+        }
+    }
+
+    private void check(
+            AuthCredentials credentials, Verification fullCheck, Consumer<AuthResult> done) {
+        AuthResult fast = authenticator.checkFast(credentials);
+        if (fast instanceof AuthResult.NeedsFullCheck) {
+            fullCheck.run(done);
+        } else {
+            done.accept(fast);
+        }
+    }
+
+    /// Like [#authenticate], for the step of a challenge-response mechanism that proves the
+    /// password.
+    ///
+    /// @param verification may be started on any thread
+    public void authenticate(String user, Verification verification, Consumer<AuthResult> done) {
+        LoginThrottle throttle = policy.throttle();
+        InetAddress address = address();
+        if (throttle == null || address == null) {
+            verification.run(countingFailure(done));
+        } else {
+            throttle.guess(address, user, null, verification, countingFailure(done));
+        }
+    }
+
+    private Consumer<AuthResult> countingFailure(Consumer<AuthResult> done) {
+        return result -> {
+            if (result instanceof AuthResult.Denied) {
+                reject(() -> done.accept(result));
+            } else {
+                done.accept(result);
+            }
+        };
+    }
+
+    /// Counts a failed login, and runs `respond`, after a delay if the address fails often.
+    public void reject(Runnable respond) {
+        policy.failures().increment();
+        LoginThrottle throttle = policy.throttle();
+        InetAddress address = address();
+        if (throttle == null || address == null) {
+            respond.run();
+        } else {
+            throttle.reject(address, respond);
+        }
+    }
+
+    /// Returns whether the client presented a certificate that logs in, if it names a user.
+    public boolean hasCertificate() {
+        return subject() != null;
+    }
+
+    private @Nullable X500Principal subject() {
+        return tls == null || policy.certificateName() == null
+                ? null
+                : CertificateName.subject(tls);
+    }
+
+    /// Returns the principal of a client that sends no credentials: the user of its certificate, or
+    /// without a certificate that of a network rule. Returns `null` if there is none.
+    public @Nullable Principal implicitUser() {
+        X500Principal subject = subject();
+        CertificateName part = policy.certificateName();
+        if (subject == null || part == null) {
+            return networkUser();
+        }
+        String name = part.of(subject);
+        return name != null
+                        && authenticator.checkFast(new AuthCredentials.VerifiedName(name))
+                                instanceof AuthResult.Granted(Principal user)
+                        && isAllowed(user)
+                ? user
+                : null;
+    }
+
+    /// Returns the principal that a network rule gives to the client's address, or `null`.
+    public @Nullable Principal networkUser() {
+        InetAddress address = address();
+        return address == null ? null : policy.networks().apply(address);
+    }
+}
