@@ -3,8 +3,10 @@ package io.mainstay.cli.log;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.NamespaceOption;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -19,6 +21,8 @@ import java.util.Map;
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay topic create orders --partitions 6 --set retention.ms=86400000"})
 class CreateTopicCommand extends AdminCommand {
+
+    @Mixin private NamespaceOption namespace = new NamespaceOption();
 
     @Parameters(index = "0", paramLabel = "TOPIC", description = "Name of the topic.")
     private String name = "";

@@ -488,11 +488,13 @@ class AccessBoundariesTest {
                 session overview history access cluster registry/namespaces registry/protection
                 registry/services?namespace=team-a messaging/vhosts messaging/queues
                 messaging/exchanges messaging/bindings messaging/policies messaging/connections
-                messaging/topics messaging/groups coordination/znodes coordination/locks
+                coordination/znodes coordination/locks
                 coordination/counters coordination/caches coordination/sessions gateway/routes
                 gateway/versions transactions jobs""";
         for (String path : paths.split("\\s+", -1)) {
             api("bound-viewer", "GET /" + path, "", 200);
         }
+        // Its home is `default`, where it has no rights.
+        api("bound-viewer", "GET /messaging/topics", "", 403);
     }
 }

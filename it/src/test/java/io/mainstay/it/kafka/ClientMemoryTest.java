@@ -12,6 +12,8 @@ import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -31,6 +33,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -162,6 +165,26 @@ class ClientMemoryTest {
         }
 
         assertThat(oneIsRead.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    }
+
+    /// Each array is below the limit of Kafka's own parser.
+    @Test
+    void aKafkaRequestWithMillionsOfElementsClosesItsConnection() throws Exception {
+        OffsetFetchRequestTopic topic =
+                new OffsetFetchRequestTopic()
+                        .setName("t")
+                        .setPartitionIndexes(Collections.nCopies(500_000, 1 << 30));
+        OffsetFetchRequestData request =
+                new OffsetFetchRequestData()
+                        .setGroupId("g")
+                        .setTopics(Collections.nCopies(30, topic));
+        try (RawKafkaClient raw = new RawKafkaClient(node)) {
+            raw.send(request, (short) 5);
+            Conditions.await(
+                    "the request is rejected",
+                    TIMEOUT,
+                    () -> node.process().log().contains("elements; send smaller requests"));
+        }
     }
 
     @Test

@@ -101,7 +101,7 @@ class KafkaUsersTest {
             assertThatThrownBy(() -> topics(client(node, "there", "a long secret")))
                     .hasCauseInstanceOf(SaslAuthenticationException.class)
                     .hasMessageContaining(
-                            "restricted to [blue], but topics are in namespace 'default'");
+                            "restricted to [blue], but its home namespace is 'default'");
         }
     }
 

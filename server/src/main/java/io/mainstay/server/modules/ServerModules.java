@@ -39,7 +39,7 @@ public record ServerModules(List<DomainFactory> domains, List<HeadFactory> heads
                             AccessDomain.factory(),
                             RegistryDomain.factory(),
                             MessagingDomain.factory(),
-                            TopicsDomain.factory(),
+                            TopicsDomain.factory(TopicNamespaceLimits::new),
                             CoordinationDomain.factory(),
                             GatewayDomain.factory(),
                             TransactionDomain.factory()),

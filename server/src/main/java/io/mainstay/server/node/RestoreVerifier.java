@@ -7,6 +7,7 @@ import io.mainstay.messaging.service.MessagingTotals;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.server.config.NodeConfig;
+import io.mainstay.topics.namespace.TopicNamespaces;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 
 import java.io.IOException;
@@ -84,7 +85,7 @@ public final class RestoreVerifier {
                     messaging.queues(),
                     messaging.ready(),
                     services.get(AccessControl.class).users().size(),
-                    services.get(io.mainstay.topics.api.TopicStore.class).topics().all().size(),
+                    services.get(TopicNamespaces.class).topicCount(),
                     transactions.stats().open(),
                     transactions.jobs().all().size());
         }

@@ -3,6 +3,8 @@ package io.mainstay.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.mainstay.access.api.AccessControl;
+import io.mainstay.common.NamespaceName;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.ConsumerGroupAdmin.DeleteOutcome;
 import io.mainstay.topics.api.ConsumerGroupAdmin.ResetOutcome;
@@ -10,6 +12,8 @@ import io.mainstay.topics.api.ConsumerGroupAdmin.ResetTarget;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
+import io.mainstay.topics.namespace.TopicNamespace;
+import io.mainstay.topics.namespace.TopicNamespaces;
 
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Test;
@@ -18,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
@@ -26,6 +31,7 @@ import java.util.Objects;
 class ConsumerGroupsFromAnyNodeTest {
 
     private static final String GROUP = "billing";
+    private static final String TEAM = "team-a";
 
     @Test
     void deletionIsForwardedToTheCoordinator(@TempDir Path directory) throws Exception {
@@ -33,44 +39,65 @@ class ConsumerGroupsFromAnyNodeTest {
             NodeCore one = cluster.start("one");
             NodeCore two = cluster.join("two", one);
             cluster.join("three", one);
-
-            // Each step is retried as a whole, because the coordinator can move.
             eventually(
                     () -> {
-                        createGroup(one);
-                        assertThat(admin(nonCoordinator(one, two)).delete(GROUP).get())
-                                .isEqualTo(new DeleteOutcome.Deleted());
+                        one.services()
+                                .get(AccessControl.class)
+                                .putNamespace(TEAM, Map.of(), _ -> {});
+                        assertThat(one.services().get(AccessControl.class).hasNamespace(TEAM))
+                                .isTrue();
                     });
-            eventually(
-                    () -> {
-                        assertThat(admin(one).describe(GROUP).get().offsets()).isEmpty();
-                        assertThat(admin(nonCoordinator(one, two)).delete(GROUP).get())
-                                .isEqualTo(new DeleteOutcome.NotFound());
-                    });
+            for (String name : List.of(NamespaceName.DEFAULT, TEAM)) {
+                deleteFromAnotherNode(namespace(one, name), namespace(two, name));
+            }
         }
+    }
+
+    private static void deleteFromAnotherNode(TopicNamespace one, TopicNamespace two) {
+        // Each step is retried as a whole, because the coordinator can move.
+        eventually(
+                () -> {
+                    createGroup(one);
+                    assertThat(admin(nonCoordinator(one, two)).list().get())
+                            .extracting(ConsumerGroupAdmin.Group::name)
+                            .containsExactly(GROUP);
+                    assertThat(admin(nonCoordinator(one, two)).describe(GROUP).get().offsets())
+                            .hasSize(ConsumerGroupCoordinator.partitionsIn(one.name()));
+                    assertThat(admin(nonCoordinator(one, two)).delete(GROUP).get())
+                            .isEqualTo(new DeleteOutcome.Deleted());
+                });
+        eventually(
+                () -> {
+                    assertThat(admin(one).describe(GROUP).get().offsets()).isEmpty();
+                    assertThat(admin(nonCoordinator(one, two)).delete(GROUP).get())
+                            .isEqualTo(new DeleteOutcome.NotFound());
+                });
     }
 
     private static void eventually(ThrowingRunnable assertion) {
         await().atMost(Duration.ofMinutes(2)).ignoreExceptions().untilAsserted(assertion);
     }
 
-    private static ConsumerGroupAdmin admin(NodeCore node) {
-        return node.services().get(ConsumerGroupAdmin.class);
+    private static ConsumerGroupAdmin admin(TopicNamespace node) {
+        return node.groups().admin();
+    }
+
+    private static TopicNamespace namespace(NodeCore node, String name) {
+        return node.services().get(TopicNamespaces.class).in(name);
     }
 
     /// Commits offsets for the group. Any topic will do.
-    private static void createGroup(NodeCore node) throws Exception {
-        assertThat(node.services().get(ConsumerGroupCoordinator.class).ensureTopic().get())
-                .isTrue();
-        TopicStore store = node.services().get(TopicStore.class);
+    private static void createGroup(TopicNamespace node) throws Exception {
+        assertThat(node.groups().ensureTopic().get()).isTrue();
+        TopicStore store = node.store();
         TopicView topic =
                 Objects.requireNonNull(store.topics().topic(ConsumerGroupCoordinator.TOPIC));
         assertThat(admin(node).resetOffsets(GROUP, topic, new ResetTarget.Earliest(), false).get())
                 .isInstanceOf(ResetOutcome.Done.class);
     }
 
-    private static NodeCore nonCoordinator(NodeCore one, NodeCore two) {
-        int coordinator = one.services().get(ConsumerGroupCoordinator.class).coordinator(GROUP);
-        return coordinator == one.services().get(TopicStore.class).nodeId() ? two : one;
+    private static TopicNamespace nonCoordinator(TopicNamespace one, TopicNamespace two) {
+        int coordinator = one.groups().coordinator(GROUP);
+        return coordinator == one.store().nodeId() ? two : one;
     }
 }

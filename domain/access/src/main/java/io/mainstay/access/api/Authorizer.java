@@ -85,7 +85,10 @@ public final class Authorizer {
                 && switch (action) {
                     case READ -> type == ResourceType.ZNODE;
                     case WRITE -> type == ResourceType.LOCK;
-                    case MONITOR -> type != ResourceType.SERVICE;
+                    case MONITOR ->
+                            type != ResourceType.SERVICE
+                                    && type != ResourceType.TOPIC
+                                    && type != ResourceType.CONSUMER_GROUP;
                     case OPERATE -> type == ResourceType.JOB;
                     case MESSAGE, ADMINISTER, BYPASS_ACLS -> false;
                 };

@@ -1,5 +1,6 @@
 package io.mainstay.messaging.api;
 
+import io.mainstay.common.NamespaceName;
 import io.mainstay.messaging.message.FieldTable;
 
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,12 @@ public record QueueView(
     public @Nullable String topic() {
         Object topic = type == Type.STREAM ? arguments.get("x-topic") : null;
         return topic == null ? null : topic.toString();
+    }
+
+    /// Returns the namespace of the topic that a stream exposes: `default` in the virtual host `/`,
+    /// and otherwise the name of the virtual host.
+    public String topicNamespace() {
+        return vhost.equals("/") ? NamespaceName.DEFAULT : vhost;
     }
 
     /// The declared queue type that clients see. All types share one engine.

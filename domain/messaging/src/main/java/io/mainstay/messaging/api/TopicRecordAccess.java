@@ -1,5 +1,7 @@
 package io.mainstay.messaging.api;
 
+import io.mainstay.common.QualifiedName;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
@@ -9,6 +11,9 @@ import java.util.function.Consumer;
 /// Gives stream queues that are backed by a Kafka-style topic access to its records. The topics
 /// domain implements it, and starts after messaging. Thread-safe and non-blocking.
 public interface TopicRecordAccess {
+
+    /// Returns whether a namespace exists. The other methods take a topic's [QualifiedName].
+    boolean hasNamespace(String namespace);
 
     /// Creates the topic with one partition unless it exists.
     ///

@@ -161,6 +161,11 @@ public final class MessagingDomain implements Domain {
         messaging
                 .topics()
                 .setRecordAccess(() -> services.find(TopicRecordAccess.class).orElse(null));
+        service.setTopicNamespaces(
+                namespace ->
+                        services.find(TopicRecordAccess.class)
+                                .filter(topics -> topics.hasNamespace(namespace))
+                                .isPresent());
         services.register(Messaging.class, messaging);
         context.services().register(MessagingTotals.class, totals);
     }

@@ -1,5 +1,6 @@
 package io.mainstay.messaging.topic;
 
+import io.mainstay.common.QualifiedName;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.topology.rules.TopicArgument;
 
@@ -7,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A stream that exposes the records of a topic.
 ///
+/// @param topic the topic's [QualifiedName]
 /// @param partition the only partition that it exposes, or [#ALL_PARTITIONS]
 record TopicBackedStream(QueueView stream, String topic, int partition) {
 
@@ -15,9 +17,19 @@ record TopicBackedStream(QueueView stream, String topic, int partition) {
     /// Returns `null` for an ordinary queue or stream.
     static @Nullable TopicBackedStream of(QueueView queue) {
         String topic = queue.topic();
-        return topic == null
-                ? null
-                : new TopicBackedStream(queue, topic, TopicArgument.partition(queue.name(), topic));
+        if (topic == null) {
+            return null;
+        }
+        // A reserved name could reach another namespace. No topic has the empty name.
+        String stored =
+                QualifiedName.of(
+                        queue.topicNamespace(), QualifiedName.isReserved(topic) ? "" : topic);
+        return new TopicBackedStream(queue, stored, TopicArgument.partition(queue.name(), topic));
+    }
+
+    /// Returns the topic's name for error messages.
+    String topicName() {
+        return QualifiedName.nameOf(topic);
     }
 
     static boolean isTopicBacked(QueueView queue) {

@@ -101,11 +101,11 @@ final class TopicStreamConsumer implements QueueConsumer {
             reject(
                     Reason.PRECONDITION_FAILED,
                     "topic '%1$s' has %2$d partitions: read the streams '%1$s-0' to '%1$s-%3$d'"
-                            .formatted(source.topic(), partitions, partitions - 1));
+                            .formatted(source.topicName(), partitions, partitions - 1));
         } else if (offsets == null) {
             reject(
                     Reason.NOT_FOUND,
-                    "topic '%s' has no partition %d".formatted(source.topic(), partition));
+                    "topic '%s' has no partition %d".formatted(source.topicName(), partition));
         } else {
             start(spec.offset(), offsets);
         }
@@ -231,9 +231,9 @@ final class TopicStreamConsumer implements QueueConsumer {
         if (current == null) {
             cancelByServer(
                     topics.partitionCount(source.topic()) == 0
-                            ? "topic '%s' was deleted".formatted(source.topic())
+                            ? "topic '%s' was deleted".formatted(source.topicName())
                             : "topic '%s' is no longer available on this node"
-                                    .formatted(source.topic()));
+                                    .formatted(source.topicName()));
         } else if (fetchOffset < current.committedEnd()) {
             reading = true;
             topics.read(

@@ -140,6 +140,11 @@ class TopicStreamConsumerTest {
         }
 
         @Override
+        public boolean hasNamespace(String namespace) {
+            return false;
+        }
+
+        @Override
         public int partitionCount(String topic) {
             return 1;
         }

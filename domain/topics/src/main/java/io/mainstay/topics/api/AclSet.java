@@ -1,5 +1,7 @@
 package io.mainstay.topics.api;
 
+import io.mainstay.common.QualifiedName;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -10,7 +12,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// An immutable snapshot of all [KafkaAcl]s.
+/// An immutable snapshot of [KafkaAcl]s: those of the cluster, with [qualified][QualifiedName]
+/// resource names, or those [of one namespace][#in].
 public final class AclSet {
 
     public static final AclSet NONE = new AclSet(new TreeSet<>());
@@ -23,6 +26,8 @@ public final class AclSet {
     /// The ACLs with a prefix or a wildcard.
     private final List<KafkaAcl> patterns = new ArrayList<>();
 
+    private final Map<String, AclSet> byNamespace = new HashMap<>();
+
     /// @param all copied
     public AclSet(Collection<KafkaAcl> all) {
         this.all = Collections.unmodifiableSortedSet(new TreeSet<>(all));
@@ -33,6 +38,24 @@ public final class AclSet {
                 literal.computeIfAbsent(acl.name(), _ -> new ArrayList<>()).add(acl);
             }
         }
+    }
+
+    /// Creates the set of the cluster.
+    public static AclSet ofCluster(Collection<KafkaAcl> stored) {
+        Map<String, List<KafkaAcl>> grouped = new HashMap<>();
+        for (KafkaAcl acl : stored) {
+            grouped.computeIfAbsent(QualifiedName.namespaceOf(acl.name()), _ -> new ArrayList<>())
+                    .add(acl.withName(QualifiedName.nameOf(acl.name())));
+        }
+        AclSet cluster = new AclSet(stored);
+        grouped.forEach((namespace, acls) -> cluster.byNamespace.put(namespace, new AclSet(acls)));
+        return cluster;
+    }
+
+    /// Returns the ACLs of one namespace, from the set [of the cluster][#ofCluster]. A wildcard or
+    /// a prefix thus never applies in another namespace. Allocates nothing.
+    public AclSet in(String namespace) {
+        return byNamespace.getOrDefault(namespace, NONE);
     }
 
     public SortedSet<KafkaAcl> all() {

@@ -71,7 +71,13 @@ public interface ConsumerGroupAdmin {
     /// @param protocol `classic` or `consumer`
     record Group(String name, String state, String protocol) {}
 
-    record Details(String name, List<Member> members, List<GroupOffset> offsets) {}
+    record Details(String name, List<Member> members, List<GroupOffset> offsets) {
+
+        /// Whether the group has members or committed offsets.
+        public boolean isInUse() {
+            return !members.isEmpty() || !offsets.isEmpty();
+        }
+    }
 
     /// @param host the address that the member connected from
     record Member(String id, String client, String host) {}

@@ -2,6 +2,7 @@ package io.mainstay.topics.api;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -13,6 +14,9 @@ public interface GroupSettingStore {
 
     /// Returns a group's non-default settings, by [GroupSetting] key.
     Map<String, String> overrides(String group);
+
+    /// Returns the groups that have non-default settings.
+    List<String> groups();
 
     /// @param changes a `null` value restores the default
     CompletableFuture<SettingsOutcome> change(String group, Map<String, @Nullable String> changes);

@@ -60,6 +60,10 @@ public record KafkaAcl(
         return ORDER.compare(this, other);
     }
 
+    public KafkaAcl withName(String newName) {
+        return new KafkaAcl(resource, pattern, newName, principal, host, operation, permission);
+    }
+
     /// Whether this ACL applies to the given resource.
     public boolean matchesResource(byte requested, String resourceName) {
         return resource == requested

@@ -19,6 +19,8 @@ public sealed interface TopicChangeOutcome {
         BAD_PARTITIONS,
         BAD_SETTING,
         /// A later retry may succeed.
-        UNAVAILABLE
+        UNAVAILABLE,
+        /// The namespace has reached its quota of topics or partitions.
+        QUOTA_EXCEEDED
     }
 }

@@ -1,11 +1,15 @@
 package io.mainstay.topics.api;
 
+import io.mainstay.common.NamespaceName;
+import io.mainstay.common.QualifiedName;
+
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
 /// An immutable snapshot of a topic's metadata.
 ///
+/// @param name the name within the namespace
 /// @param id never reused: a topic that is recreated with the same name gets a new id
 /// @param number a shorter id, also never reused, that is part of the topic's partition ids
 /// @param raftGroups the raft group of each partition
@@ -15,6 +19,7 @@ import java.util.UUID;
 ///     effect
 /// @param arrivalMarks by partition, for those that have had a future timestamp
 public record TopicView(
+        String namespace,
         String name,
         UUID id,
         int number,
@@ -25,7 +30,12 @@ public record TopicView(
 
     public TopicView(
             String name, UUID id, int number, List<Integer> groups, Map<String, String> settings) {
-        this(name, id, number, groups, settings, false, Map.of());
+        this(NamespaceName.DEFAULT, name, id, number, groups, settings, false, Map.of());
+    }
+
+    /// Returns the [QualifiedName], which is unique in the cluster.
+    public String storedName() {
+        return QualifiedName.of(namespace, name);
     }
 
     public int partitions() {

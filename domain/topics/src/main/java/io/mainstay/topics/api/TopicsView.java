@@ -1,15 +1,19 @@
 package io.mainstay.topics.api;
 
+import io.mainstay.common.NamespaceName;
+
 import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/// An immutable snapshot of all topics.
+/// An immutable snapshot of topics: those of the cluster, by [stored name][TopicView#storedName],
+/// or those [of one namespace][#in], by name.
 public final class TopicsView {
 
     public static final TopicsView NONE = new TopicsView(Map.of(), 0);
@@ -18,11 +22,31 @@ public final class TopicsView {
     private final Map<UUID, TopicView> byId = new HashMap<>();
 
     private final Map<Integer, TopicView> byNumber = new HashMap<>();
+    private final Map<String, TopicsView> byNamespace = new HashMap<>();
     private final int created;
 
-    /// @param byName copied
+    /// Creates the view of the cluster.
+    ///
+    /// @param byStoredName copied
     /// @param created the number of topics ever created
-    public TopicsView(Map<String, TopicView> byName, int created) {
+    public TopicsView(Map<String, TopicView> byStoredName, int created) {
+        this(created, byStoredName);
+        Map<String, Map<String, TopicView>> grouped = new HashMap<>();
+        for (TopicView topic : byStoredName.values()) {
+            grouped.computeIfAbsent(topic.namespace(), _ -> new HashMap<>())
+                    .put(topic.name(), topic);
+        }
+        grouped.forEach(
+                (namespace, topics) ->
+                        byNamespace.put(
+                                namespace,
+                                topics.size() == byName.size()
+                                                && namespace.equals(NamespaceName.DEFAULT)
+                                        ? this
+                                        : new TopicsView(created, topics)));
+    }
+
+    private TopicsView(int created, Map<String, TopicView> byName) {
         this.created = created;
         this.byName = Collections.unmodifiableMap(new TreeMap<>(byName));
         for (TopicView topic : byName.values()) {
@@ -31,13 +55,24 @@ public final class TopicsView {
         }
     }
 
+    /// Returns the topics of one namespace, from the view of the cluster. No lookup in the result,
+    /// whether by name, id or number, finds a topic of another namespace. Allocates nothing.
+    public TopicsView in(String namespace) {
+        return byNamespace.getOrDefault(namespace, NONE);
+    }
+
+    /// Returns the namespaces that have topics, from the view of the cluster.
+    public Set<String> namespaces() {
+        return Collections.unmodifiableSet(byNamespace.keySet());
+    }
+
     /// Returns all topics, sorted by name.
     public Collection<TopicView> all() {
         return byName.values();
     }
 
     /// Whether the topic with that number was created before this snapshot. If so and it is absent,
-    /// it is permanently deleted.
+    /// it is permanently deleted. Only for the view of the cluster.
     public boolean wasCreated(int number) {
         return number <= created;
     }

@@ -1,5 +1,8 @@
 package io.mainstay.topics.coordinator;
 
+import io.mainstay.common.Check;
+import io.mainstay.common.NamespaceName;
+import io.mainstay.common.QualifiedName;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
@@ -15,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
@@ -24,6 +28,7 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
 
     private static final int NO_COORDINATOR = -1;
 
+    private final String namespace;
     private final PeerRpc rpc;
     private final LocalConsumerGroupAdmin local;
     private final ToIntFunction<String> coordinator;
@@ -34,6 +39,7 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
     /// @param coordinators the nodes that coordinate groups, including -1 if a partition has no
     ///     leader
     ClusterConsumerGroupAdmin(
+            String namespace,
             PeerRpc rpc,
             LocalConsumerGroupAdmin local,
             ToIntFunction<String> coordinator,
@@ -42,37 +48,72 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
         this.rpc = rpc;
         this.local = local;
         this.coordinator = coordinator;
+        this.namespace = namespace;
+    }
+
+    /// Serves the requests of other nodes, for all namespaces.
+    ///
+    /// @param locals returns the groups of a namespace that this node coordinates
+    static void serve(PeerRpc rpc, Function<String, LocalConsumerGroupAdmin> locals) {
         // A failed read sends no response, so the caller times out instead of seeing no groups.
-        rpc.serve(ConsumerGroupRpcs.LIST, (node, request, done) -> local.list().thenAccept(done));
+        rpc.serve(
+                ConsumerGroupRpcs.LIST,
+                (_, _, done) -> locals.apply(NamespaceName.DEFAULT).list().thenAccept(done));
+        rpc.serve(
+                ConsumerGroupRpcs.LIST_IN_NAMESPACE,
+                (_, namespace, done) -> locals.apply(namespace).list().thenAccept(done));
         rpc.serve(
                 ConsumerGroupRpcs.DESCRIBE,
-                (node, name, done) -> local.describe(name).thenAccept(done));
+                (_, group, done) ->
+                        locals.apply(QualifiedName.namespaceOf(group))
+                                .describe(QualifiedName.nameOf(group))
+                                .thenAccept(done));
         rpc.serve(
                 ConsumerGroupRpcs.RESET,
-                (node, resetRequest, done) -> resetOffsets(resetRequest).thenAccept(done));
+                (_, reset, done) ->
+                        resetOffsets(locals.apply(QualifiedName.namespaceOf(reset.group())), reset)
+                                .thenAccept(done));
         rpc.serve(
                 ConsumerGroupRpcs.DELETE,
-                (node, name, done) -> local.delete(name).thenAccept(done));
+                (_, group, done) ->
+                        locals.apply(QualifiedName.namespaceOf(group))
+                                .delete(QualifiedName.nameOf(group))
+                                .thenAccept(done));
+    }
+
+    private String qualify(String group) {
+        Check.that(!QualifiedName.isReserved(group), "A reserved group name was not rejected");
+        return QualifiedName.of(namespace, group);
     }
 
     private static ResetOutcome rejectUnavailable() {
         return new ResetOutcome.Rejected(UNAVAILABLE);
     }
 
-    private CompletableFuture<ResetOutcome> resetOffsets(ResetRequest resetRequest) {
+    private static CompletableFuture<ResetOutcome> resetOffsets(
+            LocalConsumerGroupAdmin local, ResetRequest resetRequest) {
         TopicView topic = local.topicStore().topics().topic(resetRequest.topic());
         return topic == null
                 ? CompletableFuture.completedFuture(
                         new ResetOutcome.Rejected("Unknown topic '" + resetRequest.topic() + "'"))
                 : local.resetOffsets(
-                        resetRequest.group(), topic, resetRequest.to(), resetRequest.dryRun());
+                        QualifiedName.nameOf(resetRequest.group()),
+                        topic,
+                        resetRequest.to(),
+                        resetRequest.dryRun());
     }
 
     /// Commits or aborts the offsets of a transaction on a remote coordinator.
     ///
     /// @param node the coordinator, which must not be this node
     CompletableFuture<Boolean> endTransaction(int node, EndTransactionRequest end) {
-        return call(node, ConsumerGroupRpcs.END_TRANSACTION, end, false);
+        return namespace.equals(NamespaceName.DEFAULT)
+                ? call(node, ConsumerGroupRpcs.END_TRANSACTION, end, false)
+                : call(
+                        node,
+                        ConsumerGroupRpcs.END_TRANSACTION_IN_NAMESPACE,
+                        new ConsumerGroupRpcs.NamespaceEndRequest(namespace, end),
+                        false);
     }
 
     private <Q, A> CompletableFuture<A> call(
@@ -92,10 +133,17 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
         if (rpc.transport().others().isEmpty()) {
             return local.list();
         }
+        return namespace.equals(NamespaceName.DEFAULT)
+                ? listOnAllNodes(ConsumerGroupRpcs.LIST, true)
+                : listOnAllNodes(ConsumerGroupRpcs.LIST_IN_NAMESPACE, namespace);
+    }
+
+    private <Q> CompletableFuture<List<Group>> listOnAllNodes(
+            RpcMethod<Q, List<Group>> method, Q request) {
         CompletableFuture<List<Group>> all = new CompletableFuture<>();
         rpc.callAll(
-                ConsumerGroupRpcs.LIST,
-                true,
+                method,
+                request,
                 responses -> {
                     if (!responses.byNode().keySet().containsAll(coordinators.get())) {
                         all.completeExceptionally(unavailable());
@@ -117,7 +165,7 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
 
     private CompletableFuture<Details> remoteDetails(int node, String name) {
         CompletableFuture<Optional<Details>> response = new CompletableFuture<>();
-        rpc.call(node, ConsumerGroupRpcs.DESCRIBE, name, response::complete);
+        rpc.call(node, ConsumerGroupRpcs.DESCRIBE, qualify(name), response::complete);
         return response.thenApply(
                 details -> details.orElseThrow(ClusterConsumerGroupAdmin::unavailable));
     }
@@ -135,7 +183,7 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
                 : call(
                         node,
                         ConsumerGroupRpcs.RESET,
-                        new ResetRequest(name, topic.name(), to, dryRun),
+                        new ResetRequest(qualify(name), topic.name(), to, dryRun),
                         rejectUnavailable());
     }
 
@@ -147,7 +195,7 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
                 : call(
                         node,
                         ConsumerGroupRpcs.DELETE,
-                        name,
+                        qualify(name),
                         new DeleteOutcome.Unknown(
                                 "The group coordinator did not respond, or runs a release before 0.3.0; the group may still exist"));
     }

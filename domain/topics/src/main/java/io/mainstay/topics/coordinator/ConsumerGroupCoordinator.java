@@ -1,11 +1,11 @@
 package io.mainstay.topics.coordinator;
 
+import io.mainstay.common.NamespaceName;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.LeaderContext;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.platform.Platform;
-import io.mainstay.platform.Threads;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.ProducerTransactions.Producer;
@@ -26,45 +26,48 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.apache.kafka.server.util.timer.TimerTask;
 import org.jspecify.annotations.Nullable;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
-/// Runs Kafka's group coordinator for the partitions of [#TOPIC] that this node leads.
+/// Runs Kafka's group coordinator for one namespace, for the partitions of its [#TOPIC] that this
+/// node leads. It sees only that namespace's topics, so no name in a request, a subscription or an
+/// assignment needs translation.
 ///
 /// A consumer group's name determines its partition. The coordinator's records are stored in a
 /// table in that partition's raft group; see [GroupCoordinatorPartition].
-public final class ConsumerGroupCoordinator implements AutoCloseable {
+public final class ConsumerGroupCoordinator {
 
     /// The internal topic whose partitions map consumer groups to raft groups. It is created with
     /// the first consumer group.
     public static final String TOPIC = "__consumer_offsets";
 
-    /// Must never change, because a group's name is hashed to a partition.
+    /// The partitions in the namespace `default`. Must never change, because a group's name is
+    /// hashed to a partition.
     public static final int PARTITIONS = 16;
 
-    private static final Duration TICK = Duration.ofMillis(20);
-    private static final Duration IDLE_TICK = Duration.ofMillis(CoordinatorTimer.IDLE_POLL_MS);
+    /// The partitions in other namespaces. There are fewer, because Kafka's runtime keeps a write
+    /// buffer of up to 1 MiB for each. Must never change.
+    private static final int NAMESPACE_PARTITIONS = 4;
+
     private static final long BACKOFF_MS = 20;
 
+    private final String namespace;
     private final TopicStore topicStore;
     private final TransactionStateStore transactions;
     private final CoordinatorPartitions coordinatorPartitions;
 
     /// The raft groups that this node leads, by id.
-    private final Map<Integer, LeaderContext<ConsumerGroupsMachine, Boolean>> ledGroups =
-            new ConcurrentHashMap<>();
+    private final Map<Integer, LeaderContext<ConsumerGroupsMachine, Boolean>> ledGroups;
 
     private final List<GroupCoordinatorPartition> partitions = new ArrayList<>();
     private final CoordinatorTimer timer;
     private final CoordinatorEventQueue events;
-    private final Threads.Handle ticker;
+
     private final CoordinatorAssembly coordinator;
     private final OffsetRequestHandler offsets;
     private final GroupRequestRouter requests;
@@ -88,22 +91,31 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
     /// @param background loads partitions, and computes the assignments of large groups
     public record Executors(Executor events, Executor background) {}
 
-    /// Starts the coordinator. The raft groups must be running.
+    /// The dependencies that the coordinators of all namespaces share.
     ///
-    /// @param shares the progress of share groups
+    /// @param wakeup causes [#tick] to be called within milliseconds
     /// @param rpc calls to other nodes; `null` if there are none
-    public ConsumerGroupCoordinator(
+    record Shared(
             Platform platform,
             Executors executors,
-            Storage storage,
-            TopicStore topicStore,
+            RaftGroup meta,
+            Map<Integer, LeaderContext<ConsumerGroupsMachine, Boolean>> ledGroups,
             TransactionStateStore transactions,
             ShareProgressStore shares,
-            @Nullable PeerRpc rpc) {
+            Runnable wakeup,
+            @Nullable PeerRpc rpc) {}
+
+    /// @param topicStore the topics of the namespace
+    ConsumerGroupCoordinator(String namespace, TopicStore topicStore, Shared shared) {
+        int partitionCount = partitionsIn(namespace);
+        Executors executors = shared.executors;
+        PeerRpc rpc = shared.rpc;
+        this.namespace = namespace;
+        this.ledGroups = shared.ledGroups;
         this.topicStore = topicStore;
-        this.transactions = transactions;
-        this.coordinatorPartitions = new CoordinatorPartitions(topicStore, TOPIC, PARTITIONS);
-        PlatformTime time = new PlatformTime(platform.clock());
+        this.transactions = shared.transactions;
+        this.coordinatorPartitions = new CoordinatorPartitions(topicStore, TOPIC, partitionCount);
+        PlatformTime time = new PlatformTime(shared.platform.clock());
         this.timer = new CoordinatorTimer(time);
         this.events = new CoordinatorEventQueue(executors.events);
         GroupCoordinatorPartition.Context context =
@@ -113,7 +125,7 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
                         this::afterBackoff,
                         time,
                         this::service);
-        for (int i = 0; i < PARTITIONS; i++) {
+        for (int i = 0; i < partitionCount; i++) {
             int index = i;
             partitions.add(
                     new GroupCoordinatorPartition(
@@ -125,7 +137,7 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
         CoordinatorStorageAdapter adapter = new CoordinatorStorageAdapter(partitions);
         this.coordinator =
                 CoordinatorAssembly.of(
-                        PARTITIONS,
+                        partitionCount,
                         new CoordinatorAssembly.Parts(
                                 time,
                                 timer,
@@ -133,13 +145,14 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
                                 adapter,
                                 adapter,
                                 new AssignmentExecutor(executors.background),
-                                new SharePersister(shares, topicStore)));
+                                new SharePersister(namespace, shared.shares, topicStore)));
         this.offsets =
                 new OffsetRequestHandler(
+                        namespace,
                         service(),
                         events::execute,
                         partitions,
-                        storage.meta,
+                        shared.meta,
                         topicStore::topics,
                         transactions);
         this.requests = new GroupRequestRouter(service(), offsets);
@@ -147,33 +160,30 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
                 rpc == null
                         ? null
                         : new ClusterConsumerGroupAdmin(
+                                namespace,
                                 rpc,
                                 localAdmin(),
                                 this::coordinator,
                                 coordinatorPartitions::leaders);
-        if (rpc != null) {
-            rpc.serve(
-                    ConsumerGroupRpcs.END_TRANSACTION,
-                    (node, end, done) ->
-                            offsets.endTransaction(end.partition(), end.producer(), end.commit())
-                                    .thenAccept(done));
-        }
-        service().startup(() -> PARTITIONS);
-        storage.tables.onLeader(
-                leader -> {
-                    int group = leader.replica().id();
-                    ledGroups.put(group, leader);
-                    events.execute(this::updateLeadership);
-                    return () -> {
-                        ledGroups.remove(group, leader);
-                        events.execute(this::updateLeadership);
-                    };
-                });
-        Threads.Ticker ticking =
-                platform.threads()
-                        .every("mainstay-consumer-groups-timer", TICK, IDLE_TICK, this::tick);
-        this.ticker = ticking;
-        timer.setWakeup(ticking::wakeUp);
+        service().startup(() -> partitionCount);
+        timer.setWakeup(shared.wakeup);
+    }
+
+    /// Returns the number of partitions of a namespace's [#TOPIC].
+    public static int partitionsIn(String namespace) {
+        return namespace.equals(NamespaceName.DEFAULT) ? PARTITIONS : NAMESPACE_PARTITIONS;
+    }
+
+    /// Returns the id of a partition's table. In `default` it is the partition's index. Topic
+    /// numbers start at 1 and are never reused, so the ids of other namespaces are distinct.
+    private int tableOf(TopicView topic, int partition) {
+        return namespace.equals(NamespaceName.DEFAULT)
+                ? partition
+                : Math.multiplyExact(topic.number(), PARTITIONS) + partition;
+    }
+
+    void onLeadershipChanged() {
+        events.execute(this::updateLeadership);
     }
 
     private GroupCoordinatorService service() {
@@ -184,7 +194,8 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
         var unused = offsets.abortIfOrphaned(partition, producer);
     }
 
-    private boolean tick() {
+    /// @return whether another task is due soon
+    boolean tick() {
         if (mirrorsToTopic != transactions.supportsNumberedTransactions()) {
             events.execute(this::updateLeadership);
         }
@@ -209,8 +220,8 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
         return localOffsets == null || localOffsets.end() == 0;
     }
 
-    /// Called on the apply thread with the initial view of topics and with each later one.
-    public void onTopicsChanged(TopicsView view) {
+    /// Called with the initial view of the namespace's topics and with each later one, in order.
+    void onTopicsChanged(TopicsView view) {
         TopicImage.Delta delta =
                 TopicImage.Delta.of(knownTopics, new TopicImage(view, ++imageVersion));
         List<GroupCoordinatorShard.DeletedTopic> deletedTopics =
@@ -238,7 +249,7 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
     }
 
     /// Called on the apply thread with a group's non-default settings.
-    public void onSettingsChanged(String group, Map<String, String> settings) {
+    void onSettingsChanged(String group, Map<String, String> settings) {
         Properties all = new Properties();
         all.putAll(settings);
         coordinator.settings().updateGroupConfig(group, all);
@@ -248,7 +259,7 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
     private void updateLeadership() {
         mirrorsToTopic = transactions.supportsNumberedTransactions();
         TopicView topic = knownTopics.topic(TOPIC);
-        for (int i = 0; topic != null && i < Math.min(PARTITIONS, topic.partitions()); i++) {
+        for (int i = 0; topic != null && i < Math.min(partitions.size(), topic.partitions()); i++) {
             var leader = ledGroups.get(topic.raftGroups().get(i));
             long mirrorPartition =
                     mirrorsToTopic ? topic.partitionId(i) : CoordinatorWriteQueue.NO_MIRROR;
@@ -261,6 +272,7 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
                                             leader.replica().group(),
                                             leader.replica().machine(),
                                             leader.term(),
+                                            tableOf(topic, i),
                                             mirrorPartition));
         }
     }
@@ -278,12 +290,21 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
     /// @param partition the index in [#TOPIC]
     /// @return whether the outcome is durable
     CompletableFuture<Boolean> endTransaction(int partition, Producer producer, boolean commit) {
+        if (topicStore.topics().topic(TOPIC) == null) {
+            // The producer stopped before it looked for the group's coordinator.
+            return ensureTopic().thenApply(_ -> false);
+        }
         int leader = coordinatorPartitions.leaderOf(partition);
         return clusterAdmin == null || leader < 0 || leader == topicStore.nodeId()
                 ? offsets.endTransaction(partition, producer, commit)
                 : clusterAdmin.endTransaction(
                         leader,
                         new ConsumerGroupRpcs.EndTransactionRequest(partition, producer, commit));
+    }
+
+    /// Like [#endTransaction], for a partition that this node is expected to coordinate.
+    CompletableFuture<Boolean> endLocalTransaction(ConsumerGroupRpcs.EndTransactionRequest end) {
+        return offsets.endTransaction(end.partition(), end.producer(), end.commit());
     }
 
     /// Returns the id of the node that coordinates a consumer group; -1 if there is currently none.
@@ -301,7 +322,7 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
         return clusterAdmin == null ? localAdmin() : clusterAdmin;
     }
 
-    private LocalConsumerGroupAdmin localAdmin() {
+    LocalConsumerGroupAdmin localAdmin() {
         return new LocalConsumerGroupAdmin(service(), offsets, topicStore, this::ensureTopic);
     }
 
@@ -325,9 +346,7 @@ public final class ConsumerGroupCoordinator implements AutoCloseable {
         return handle(new PatternAuthorizer.Context(context, isVisible), request, version);
     }
 
-    @Override
-    public void close() {
-        ticker.close();
+    void close() {
         coordinator.service().shutdown();
     }
 }

@@ -2,6 +2,7 @@ package io.mainstay.topics.coordinator;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.QualifiedName;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.topics.api.ConsumerGroupAdmin.DeleteOutcome;
 import io.mainstay.topics.api.ConsumerGroupAdmin.Details;
@@ -20,6 +21,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /// Defines and encodes the RPCs that a node sends to the coordinator of a consumer group.
+///
+/// Group names in requests are [qualified][QualifiedName]. Requests without a group name have one
+/// method for `default`, which release 0.2.0 serves too, and one for other namespaces.
 final class ConsumerGroupRpcs {
 
     private static final int INITIAL_BUFFER_BYTES = 512;
@@ -31,6 +35,8 @@ final class ConsumerGroupRpcs {
 
     /// @param partition the index in `__consumer_offsets`
     record EndTransactionRequest(int partition, Producer producer, boolean commit) {}
+
+    record NamespaceEndRequest(String namespace, EndTransactionRequest end) {}
 
     static final RpcMethod<Boolean, List<Group>> LIST =
             new RpcMethod<>(
@@ -47,6 +53,13 @@ final class ConsumerGroupRpcs {
                                                         .text(item.protocol()));
                             },
                             in -> readList(in, () -> new Group(in.text(), in.text(), in.text()))));
+
+    static final RpcMethod<String, List<Group>> LIST_IN_NAMESPACE =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.LOG_NAMESPACE_GROUPS,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    codec(FieldWriter::text, FieldReader::text),
+                    LIST.responseCodec());
 
     static final RpcMethod<String, Details> DESCRIBE =
             new RpcMethod<>(
@@ -74,18 +87,17 @@ final class ConsumerGroupRpcs {
             new RpcMethod<>(
                     RpcMethod.Numbers.LOG_END,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
-                    codec(
-                            (out, end) ->
-                                    out.number(end.partition)
-                                            .number(end.producer.id())
-                                            .number(end.producer.epoch())
-                                            .flag(end.commit),
-                            in ->
-                                    new EndTransactionRequest(
-                                            (int) in.number(),
-                                            new Producer(in.number(), (short) in.number()),
-                                            in.flag())),
+                    codec(ConsumerGroupRpcs::write, ConsumerGroupRpcs::readEndTransaction),
                     codec(FieldWriter::flag, FieldReader::flag));
+
+    static final RpcMethod<NamespaceEndRequest, Boolean> END_TRANSACTION_IN_NAMESPACE =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.LOG_NAMESPACE_END,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    codec(
+                            (out, request) -> write(out.text(request.namespace), request.end),
+                            in -> new NamespaceEndRequest(in.text(), readEndTransaction(in))),
+                    END_TRANSACTION.responseCodec());
 
     private static <T> RpcMethod.Codec<T> codec(
             BiConsumer<FieldWriter, T> write, Function<FieldReader, T> read) {
@@ -102,6 +114,16 @@ final class ConsumerGroupRpcs {
                 return read.apply(new FieldReader(bytes));
             }
         };
+    }
+
+    private static void write(FieldWriter out, EndTransactionRequest end) {
+        out.number(end.partition).number(end.producer.id()).number(end.producer.epoch());
+        out.flag(end.commit);
+    }
+
+    private static EndTransactionRequest readEndTransaction(FieldReader in) {
+        return new EndTransactionRequest(
+                (int) in.number(), new Producer(in.number(), (short) in.number()), in.flag());
     }
 
     private static <T> List<T> readList(FieldReader in, java.util.function.Supplier<T> item) {

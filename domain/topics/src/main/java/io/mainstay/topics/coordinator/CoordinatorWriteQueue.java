@@ -61,7 +61,7 @@ final class CoordinatorWriteQueue {
 
     private final RaftGroup group;
     private final int term;
-    private final int partition;
+    private final int table;
     private final long mirrorPartition;
     private final Executor events;
     private final Executor afterBackoff;
@@ -80,7 +80,7 @@ final class CoordinatorWriteQueue {
     CoordinatorWriteQueue(
             RaftGroup group,
             int term,
-            int partition,
+            int table,
             long end,
             long mirrorPartition,
             Executor events,
@@ -88,7 +88,7 @@ final class CoordinatorWriteQueue {
             Listener listener) {
         this.group = group;
         this.term = term;
-        this.partition = partition;
+        this.table = table;
         this.written = end;
         this.stored = end;
         this.mirrorPartition = mirrorPartition;
@@ -106,7 +106,7 @@ final class CoordinatorWriteQueue {
     long append(MemoryRecords records) {
         ConsumerGroupCommand command =
                 CoordinatorRecordConverter.command(
-                        partition, written, records, mirrorPartition != NO_MIRROR);
+                        table, written, records, mirrorPartition != NO_MIRROR);
         boolean marker = command.end() != TransactionEnd.NONE;
         if (queuedBytes > MAX_QUEUED_BYTES && !marker) {
             throw new NotLeaderOrFollowerException("Too many consumer group writes are pending");

@@ -65,10 +65,15 @@ final class GroupCoordinatorPartition implements CoordinatorWriteQueue.Listener 
 
     /// This node's leadership of the partition's raft group.
     ///
+    /// @param table the id of the partition's table in `machine`
     /// @param mirrorPartition the id of the topic partition that mirrors the records, or
     ///     [CoordinatorWriteQueue#NO_MIRROR]
     record Leadership(
-            RaftGroup group, ConsumerGroupsMachine machine, int term, long mirrorPartition) {}
+            RaftGroup group,
+            ConsumerGroupsMachine machine,
+            int term,
+            int table,
+            long mirrorPartition) {}
 
     private final TopicPartition partition;
     private final Context context;
@@ -158,7 +163,7 @@ final class GroupCoordinatorPartition implements CoordinatorWriteQueue.Listener 
             CompletableFuture<LoadSummary> thisLoad,
             CoordinatorPlayback<CoordinatorRecord> playback) {
         long begin = context.time.milliseconds();
-        TableContents table = loadLeadership.machine.load(partition.partition());
+        TableContents table = loadLeadership.machine.load(loadLeadership.table);
         boolean backfills =
                 loadLeadership.mirrorPartition != CoordinatorWriteQueue.NO_MIRROR
                         && mirrorIsEmpty.getAsBoolean();
@@ -214,7 +219,7 @@ final class GroupCoordinatorPartition implements CoordinatorWriteQueue.Listener 
                 new CoordinatorWriteQueue(
                         loadLeadership.group,
                         loadLeadership.term,
-                        partition.partition(),
+                        loadLeadership.table,
                         end,
                         loadLeadership.mirrorPartition,
                         context.events,
@@ -279,7 +284,7 @@ final class GroupCoordinatorPartition implements CoordinatorWriteQueue.Listener 
         }
         loadLeadership.group.awaitReadable(
                 () -> {
-                    long end = loadLeadership.machine.end(partition.partition());
+                    long end = loadLeadership.machine.end(loadLeadership.table);
                     context.events.execute(() -> checkCurrent(end, current));
                 },
                 failed -> current.completeExceptionally(notCoordinator()));

@@ -1,5 +1,6 @@
 package io.mainstay.topics.coordinator;
 
+import io.mainstay.common.QualifiedName;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.topics.api.ProducerTransactions.Done;
 import io.mainstay.topics.api.ProducerTransactions.Outcome;
@@ -43,6 +44,7 @@ import java.util.function.Supplier;
 ///
 /// @param events the event thread, which owns `partitions`
 record OffsetRequestHandler(
+        String namespace,
         GroupCoordinatorService service,
         Executor events,
         List<GroupCoordinatorPartition> partitions,
@@ -158,7 +160,9 @@ record OffsetRequestHandler(
         int version = context.requestVersion();
         Producer producer = new Producer(request.producerId(), request.producerEpoch());
         TransactionalWrite write =
-                new TransactionalWrite(request.transactionalId(), version >= SINCE_IMPLICIT_ADD);
+                new TransactionalWrite(
+                        QualifiedName.of(namespace, request.transactionalId()),
+                        version >= SINCE_IMPLICIT_ADD);
         Guard guard = partition.guards().acquire(producer.id(), false);
         return transactions
                 .verify(write, producer, List.of(), List.of(index))

@@ -1,5 +1,6 @@
 package io.mainstay.topics.coordinator;
 
+import io.mainstay.common.QualifiedName;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.ShareGroupPartition;
 import io.mainstay.topics.api.ShareProgress;
@@ -40,7 +41,9 @@ import java.util.concurrent.CompletableFuture;
 
 /// Implements the state and offset lookups of Kafka's share group coordinator on top of
 /// [ShareProgressStore] and [TopicStore].
-record SharePersister(ShareProgressStore store, TopicStore topicStore)
+///
+/// @param topicStore the topics of the namespace
+record SharePersister(String namespace, ShareProgressStore store, TopicStore topicStore)
         implements Persister, PartitionMetadataClient {
 
     private @Nullable ShareGroupPartition key(String group, Uuid topic, int partition) {
@@ -53,7 +56,8 @@ record SharePersister(ShareProgressStore store, TopicStore topicStore)
                                         topic.getLeastSignificantBits()));
         return view == null || !view.hasPartition(partition)
                 ? null
-                : new ShareGroupPartition(group, view.partitionId(partition));
+                : new ShareGroupPartition(
+                        QualifiedName.of(namespace, group), view.partitionId(partition));
     }
 
     private static short errorCode(boolean done) {

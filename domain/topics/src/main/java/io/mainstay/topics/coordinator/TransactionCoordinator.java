@@ -1,5 +1,6 @@
 package io.mainstay.topics.coordinator;
 
+import io.mainstay.common.QualifiedName;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads;
 import io.mainstay.topics.api.ProducerTransactions;
@@ -26,6 +27,9 @@ import java.util.concurrent.ConcurrentHashMap;
 /// each partition, and retries until all are stored. After a failover the new leader resumes each
 /// decided transaction, so a marker may be written twice, and late. Partitions drop such a marker
 /// by its transaction number.
+///
+/// Serves all namespaces, so transactional ids are [qualified][QualifiedName]. A transaction's
+/// consumer groups are in the namespace of its id.
 public final class TransactionCoordinator implements ProducerTransactions, AutoCloseable {
 
     /// The topic whose partitions map transactional ids to raft groups.
@@ -35,7 +39,7 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
 
     private final Platform platform;
     private final TransactionStateStore store;
-    private final ConsumerGroupCoordinator groupCoordinator;
+    private final ConsumerGroupCoordinators groupCoordinators;
     private final MarkerWriter markers;
     private final Threads.Handle ticker;
 
@@ -54,11 +58,11 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
     public TransactionCoordinator(
             Platform platform,
             TransactionStateStore store,
-            ConsumerGroupCoordinator groupCoordinator,
+            ConsumerGroupCoordinators groupCoordinators,
             MarkerWriter markers) {
         this.platform = platform;
         this.store = store;
-        this.groupCoordinator = groupCoordinator;
+        this.groupCoordinators = groupCoordinators;
         this.markers = markers;
         this.ticker = platform.threads().every("mainstay-transactions", TICK, this::tick);
     }
@@ -81,6 +85,10 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
 
     private static CompletableFuture<Outcome> notCoordinator() {
         return CompletableFuture.completedFuture(new Rejected(Reason.NOT_COORDINATOR));
+    }
+
+    private ConsumerGroupCoordinator groupCoordinatorOf(String name) {
+        return groupCoordinators.in(QualifiedName.namespaceOf(name));
     }
 
     private long randomProducerId() {
@@ -114,7 +122,7 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
             Collection<Long> partitions,
             Collection<String> groups) {
         List<Integer> groupPartitions =
-                groups.stream().map(groupCoordinator::partitionOf).distinct().toList();
+                groups.stream().map(groupCoordinatorOf(name)::partitionOf).distinct().toList();
         return store.isCoordinator(name)
                 ? store.propose(
                         store.addPartitionsCommand(
@@ -200,7 +208,9 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
             stored.add(markers.write(partition, state.number(), state.isCommit(), marker));
         }
         for (int group : state.groups()) {
-            stored.add(groupCoordinator.endTransaction(group, state.producer(), state.isCommit()));
+            stored.add(
+                    groupCoordinatorOf(state.name())
+                            .endTransaction(group, state.producer(), state.isCommit()));
         }
         return TransactionStateStore.allTrue(stored);
     }

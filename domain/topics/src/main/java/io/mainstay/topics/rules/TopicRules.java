@@ -1,6 +1,7 @@
 package io.mainstay.topics.rules;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.QualifiedName;
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicChange.Configure;
 import io.mainstay.topics.api.TopicChange.Create;
@@ -44,7 +45,7 @@ public final class TopicRules {
             TopicChange change, @Nullable TopicView current, boolean legacy) {
         return switch (change) {
             case Create(String name, int partitions, var settings) -> {
-                Rejected rejection = validateName(name);
+                Rejected rejection = validateName(QualifiedName.nameOf(name));
                 rejection = rejection == null ? validatePartitions(partitions) : rejection;
                 yield rejection == null ? validateSettings(settings, Map.of(), legacy) : rejection;
             }

@@ -1,5 +1,6 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.QualifiedName;
 import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.GroupSetting;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /// Writes a share group's undeliverable records to its dead letter topic. Records that cannot be
 /// written stay pending and are retried, and the reason is logged. Thread-safe.
@@ -39,15 +41,22 @@ final class DeadLetterWriter {
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final TopicStore topicStore;
+    private final Function<String, TopicStore> namespaces;
     private final GroupSettingStore settings;
     private final Clock clock;
     private final Executor workers;
     private final Map<String, Long> lastWarningNanos = new ConcurrentHashMap<>();
 
+    /// @param namespaces returns the topics of a namespace; a dead letter topic is in that of its group
     /// @param workers decompress and parse records, which may be slow
     DeadLetterWriter(
-            TopicStore topicStore, GroupSettingStore settings, Clock clock, Executor workers) {
+            TopicStore topicStore,
+            Function<String, TopicStore> namespaces,
+            GroupSettingStore settings,
+            Clock clock,
+            Executor workers) {
         this.topicStore = topicStore;
+        this.namespaces = namespaces;
         this.settings = settings;
         this.clock = clock;
         this.workers = workers;
@@ -68,7 +77,7 @@ final class DeadLetterWriter {
             return CompletableFuture.completedFuture(dead.size());
         }
         String name = settings.value(group, GroupSetting.DEAD_LETTER_TOPIC);
-        TopicView to = topicStore.topics().topic(name);
+        TopicView to = topicStore.topics().in(from.namespace()).topic(name);
         if (to == null) {
             return createTopic(group, name);
         }
@@ -78,7 +87,11 @@ final class DeadLetterWriter {
                     "topic '%s' does not accept dead letters; set its %s to true"
                             .formatted(name, TopicSetting.DEAD_LETTER_ENABLE.key()));
         }
-        Origin origin = new Origin(group, from.name(), TopicView.indexOf(key.partition()));
+        Origin origin =
+                new Origin(
+                        QualifiedName.nameOf(group),
+                        from.name(),
+                        TopicView.indexOf(key.partition()));
         if (!settings.value(group, GroupSetting.DEAD_LETTER_COPY_RECORD).equals("true")) {
             return append(origin, to, dead, StoredRecords.NONE);
         }
@@ -121,7 +134,9 @@ final class DeadLetterWriter {
                         case AppendOutcome.Stored _, AppendOutcome.Duplicate _ ->
                                 written.complete(batch.count());
                         case AppendOutcome.Rejected(var _, String message, var _) -> {
-                            warn(origin.group(), to.name() + ": " + message);
+                            warn(
+                                    QualifiedName.of(to.namespace(), origin.group()),
+                                    to.name() + ": " + message);
                             written.complete(0);
                         }
                         case AppendOutcome.Unknown _ -> written.complete(0);
@@ -131,7 +146,8 @@ final class DeadLetterWriter {
     }
 
     private CompletableFuture<Integer> createTopic(String group, String name) {
-        return topicStore
+        return namespaces
+                .apply(QualifiedName.namespaceOf(group))
                 .change(
                         new TopicChange.Create(
                                 name, 1, Map.of(TopicSetting.DEAD_LETTER_ENABLE.key(), "true")))
@@ -158,7 +174,10 @@ final class DeadLetterWriter {
         if (before == null || now - before >= WARNING_INTERVAL_NANOS) {
             lastWarningNanos.put(group, now);
             LOG.warn(
-                    "Cannot write dead letters of share group '{}', will retry: {}", group, reason);
+                    "Cannot write dead letters of share group '{}' in namespace '{}', will retry: {}",
+                    QualifiedName.nameOf(group),
+                    QualifiedName.namespaceOf(group),
+                    reason);
         }
     }
 }

@@ -4,6 +4,7 @@ import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.CommandWriter;
 import io.mainstay.kernel.runtime.EncodedCommand;
+import io.mainstay.topics.api.GroupOwnerStore;
 import io.mainstay.topics.api.GroupSetting;
 import io.mainstay.topics.api.GroupSettingStore;
 import io.mainstay.topics.api.SettingsOutcome;
@@ -12,20 +13,28 @@ import io.mainstay.topics.state.GroupSettingsMachine;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/// Implements [GroupSettingStore] on `meta`, the raft group for cluster metadata: reads and changes
-/// the settings of consumer groups and share groups.
-final class GroupSettingService implements GroupSettingStore {
+/// Reads and changes the settings and owners of consumer groups and share groups, which are stored
+/// in `meta`, the raft group for cluster metadata.
+final class GroupSettingService implements GroupSettingStore, GroupOwnerStore {
+
+    /// The owner is stored as a setting that clients can neither see nor change, because it is no
+    /// [GroupSetting].
+    private static final String OWNER_KEY = "mainstay.owner";
 
     private static final long MAX_PENDING_BYTES = 4L << 20;
 
+    private final RaftGroup meta;
     private final GroupSettingsMachine machine;
     private final CommandWriter<String> changes;
 
     GroupSettingService(RaftGroup meta, GroupSettingsMachine machine) {
+        this.meta = meta;
         this.machine = machine;
         this.changes = new CommandWriter<>(meta, MachineId.GROUP_SETTINGS, MAX_PENDING_BYTES);
     }
@@ -42,6 +51,43 @@ final class GroupSettingService implements GroupSettingStore {
         if (error != null) {
             return CompletableFuture.completedFuture(new SettingsOutcome.Invalid(error));
         }
+        return write(group, updates);
+    }
+
+    @Override
+    public List<String> groups() {
+        return machine.all().entrySet().stream()
+                .filter(group -> !group.getValue().keySet().equals(Set.of(OWNER_KEY)))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    @Override
+    public @Nullable String owner(String group) {
+        return machine.overrides(group).get(OWNER_KEY);
+    }
+
+    @Override
+    public List<String> groupsOf(String user) {
+        return machine.all().keySet().stream().filter(group -> user.equals(owner(group))).toList();
+    }
+
+    @Override
+    public CompletableFuture<SettingsOutcome> changeOwner(String group, @Nullable String user) {
+        Map<String, @Nullable String> update = new TreeMap<>();
+        update.put(OWNER_KEY, user);
+        return write(group, update);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> awaitCurrent() {
+        CompletableFuture<Boolean> current = new CompletableFuture<>();
+        meta.awaitReadable(() -> current.complete(true), _ -> current.complete(false));
+        return current;
+    }
+
+    private CompletableFuture<SettingsOutcome> write(
+            String group, Map<String, @Nullable String> updates) {
         CompletableFuture<SettingsOutcome> result = new CompletableFuture<>();
         changes.write(
                 new EncodedCommand(

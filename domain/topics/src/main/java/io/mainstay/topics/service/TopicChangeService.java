@@ -1,5 +1,7 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.NamespaceName;
+import io.mainstay.common.QualifiedName;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
@@ -76,7 +78,8 @@ final class TopicChangeService {
 
     /// The partitions of the internal topics map groups and transactional ids to their state.
     private static @Nullable TopicChangeOutcome validateInternalTopic(TopicChange change) {
-        String name = change.name();
+        String name = QualifiedName.nameOf(change.name());
+        String namespace = QualifiedName.namespaceOf(change.name());
         if (!name.equals(ConsumerGroupCoordinator.TOPIC)
                 && !name.equals(TransactionCoordinator.TOPIC)) {
             return null;
@@ -84,7 +87,9 @@ final class TopicChangeService {
         String maxBytes = TopicSetting.MAX_MESSAGE_BYTES.key();
         return switch (change) {
             case TopicChange.Create create
-                    when create.partitions() == ConsumerGroupCoordinator.PARTITIONS ->
+                    when create.partitions() == ConsumerGroupCoordinator.partitionsIn(namespace)
+                            && (namespace.equals(NamespaceName.DEFAULT)
+                                    || name.equals(ConsumerGroupCoordinator.TOPIC)) ->
                     null;
             case TopicChange.Configure configure ->
                     configure.settings().get(maxBytes) == null
@@ -112,7 +117,7 @@ final class TopicChangeService {
     void storeMarks(TopicView topic, Map<Integer, ArrivalMark> marks) {
         if (!isLegacyCluster()) {
             TopicMetadataCommand command =
-                    new TopicMetadataCommand.MarkArrivals(topic.id(), topic.name(), marks);
+                    new TopicMetadataCommand.MarkArrivals(topic.id(), topic.storedName(), marks);
             write(command, true, _ -> {});
         }
     }

@@ -1,6 +1,7 @@
 package io.mainstay.topics.service;
 
 import io.mainstay.common.MetricRegistry;
+import io.mainstay.common.NodeServices;
 import io.mainstay.kernel.blocks.FileBlockStore;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.domain.Domain;
@@ -14,17 +15,16 @@ import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.messaging.api.TopicRecordAccess;
 import io.mainstay.platform.WorkerPool;
-import io.mainstay.topics.api.AclStore;
-import io.mainstay.topics.api.ConsumerGroupAdmin;
-import io.mainstay.topics.api.GroupSettingStore;
+import io.mainstay.topics.api.NamespaceLimits;
 import io.mainstay.topics.api.PartitionProducers;
-import io.mainstay.topics.api.ProducerTransactions;
 import io.mainstay.topics.api.QuotaStore;
-import io.mainstay.topics.api.ShareGroupDelivery;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
+import io.mainstay.topics.coordinator.ConsumerGroupCoordinators;
 import io.mainstay.topics.coordinator.TransactionCoordinator;
 import io.mainstay.topics.coordinator.TransactionStateStore;
+import io.mainstay.topics.namespace.NamespacedTopicStore;
+import io.mainstay.topics.namespace.TopicNamespaces;
 import io.mainstay.topics.state.AclsMachine;
 import io.mainstay.topics.state.GroupSettingsMachine;
 import io.mainstay.topics.state.QuotasMachine;
@@ -39,7 +39,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /// Assembles the topics domain of a node. Topic metadata is stored in `meta`; partitions and
 /// consumer groups are stored in the data raft groups (kind `DATA`).
@@ -48,6 +50,7 @@ public final class TopicsDomain implements Domain {
     private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
 
     private final DomainContext context;
+    private final NamespaceLimits limits;
     private final TopicsMachine topics;
     private final AclsMachine acls = new AclsMachine();
     private final QuotasMachine quotas = new QuotasMachine();
@@ -55,11 +58,12 @@ public final class TopicsDomain implements Domain {
     private final TopicServices data;
     private final List<WorkerPool> threads = new ArrayList<>();
     private @Nullable TopicStoreService service;
-    private @Nullable ConsumerGroupCoordinator groups;
+    private @Nullable ConsumerGroupCoordinators groups;
     private @Nullable TransactionCoordinator transactions;
     private @Nullable TopicStreamAdapter streams;
 
-    private TopicsDomain(DomainContext context) {
+    private TopicsDomain(DomainContext context, NamespaceLimits limits) {
+        this.limits = limits;
         this.context = context;
         this.topics = new TopicsMachine(() -> context.placement().applied().queues());
         this.data =
@@ -68,8 +72,9 @@ public final class TopicsDomain implements Domain {
                                 new FileBlockStore(context.platform(), indexDirectory(group.id())));
     }
 
-    public static DomainFactory factory() {
-        return TopicsDomain::new;
+    /// @param limits creates the limits from the node's services, which are registered only later
+    public static DomainFactory factory(Function<NodeServices, NamespaceLimits> limits) {
+        return context -> new TopicsDomain(context, limits.apply(context.services()));
     }
 
     @Override
@@ -119,8 +124,18 @@ public final class TopicsDomain implements Domain {
                             + STARTUP_TIMEOUT.toSeconds()
                             + " s; see the node's log");
         }
-        GroupSettingStore settings = new GroupSettingService(hosted.meta(), groupSettings);
-        context.services().register(GroupSettingStore.class, settings);
+        startServices(hosted, runtime, topicStore);
+    }
+
+    private void startServices(
+            RaftGroups hosted, ServiceRuntime runtime, TopicStoreService topicStore) {
+        Map<String, TopicStore> byNamespace = new ConcurrentHashMap<>();
+        Function<String, TopicStore> stores =
+                namespace ->
+                        byNamespace.computeIfAbsent(
+                                namespace,
+                                _ -> new NamespacedTopicStore(namespace, topicStore, limits));
+        GroupSettingService settings = new GroupSettingService(hosted.meta(), groupSettings);
         ShareGroupService shareService =
                 new ShareGroupService(
                         context.platform().clock(),
@@ -129,25 +144,26 @@ public final class TopicsDomain implements Domain {
                         settings,
                         new DeadLetterWriter(
                                 topicStore,
+                                stores,
                                 settings,
                                 context.platform().clock(),
                                 topicStore::submit),
                         data.shares());
-        context.services().register(ShareGroupDelivery.class, shareService);
+
         TransactionStateStore transactionStore =
                 new TransactionStateStore(
                         data.producers(),
                         topicStore,
                         () -> context.placement().placement().level());
         topicStore.setTransactionStore(transactionStore);
-        ConsumerGroupCoordinator coordinator =
-                new ConsumerGroupCoordinator(
+        ConsumerGroupCoordinators coordinator =
+                new ConsumerGroupCoordinators(
                         context.platform(),
                         new ConsumerGroupCoordinator.Executors(
                                 newThread("mainstay-consumer-groups"),
                                 newThread("mainstay-group-loader")),
                         new ConsumerGroupCoordinator.Storage(hosted.meta(), data.consumerGroups()),
-                        topicStore,
+                        stores,
                         transactionStore,
                         shareService,
                         context.services().find(PeerRpc.class).orElse(null));
@@ -168,26 +184,36 @@ public final class TopicsDomain implements Domain {
                         coordinator,
                         topicStore::endTransaction);
         transactions = transactionCoordinator;
-        context.services().register(ProducerTransactions.class, transactionCoordinator);
-        context.services().register(TopicStore.class, topicStore);
+
         context.services()
                 .register(
                         PartitionProducers.class,
                         new HangingTransactions(
                                 topicStore, transactionStore, context.platform().clock()));
-        AclStore aclStore = new AclService(hosted.meta(), acls);
-        context.services().register(AclStore.class, aclStore);
+        TopicNamespaces namespaces =
+                new TopicNamespaces(
+                        new TopicNamespaces.ClusterServices(
+                                topicStore,
+                                new AclService(hosted.meta(), acls),
+                                transactionCoordinator,
+                                coordinator,
+                                settings,
+                                settings,
+                                shareService),
+                        stores,
+                        limits,
+                        context.platform().clock());
+        context.services().register(TopicNamespaces.class, namespaces);
         TopicStreamAdapter streamAdapter =
                 new TopicStreamAdapter(
                         topicStore,
-                        aclStore,
+                        namespaces,
+                        limits,
                         Set.of(ConsumerGroupCoordinator.TOPIC, TransactionCoordinator.TOPIC),
                         context.platform().threads());
         streams = streamAdapter;
         context.services().register(TopicRecordAccess.class, streamAdapter);
         context.services().register(QuotaStore.class, new QuotaService(hosted.meta(), quotas));
-        context.services().register(ConsumerGroupCoordinator.class, coordinator);
-        context.services().register(ConsumerGroupAdmin.class, coordinator.admin());
     }
 
     private Executor newThread(String name) {

@@ -52,7 +52,7 @@ public final class AclsMachine extends SmallMachine<AclCommand, String> {
     public void publish(long appliedOffset) {
         if (changed) {
             changed = false;
-            view = new AclSet(acls);
+            view = AclSet.ofCluster(acls);
         }
     }
 

@@ -10,6 +10,7 @@ import io.mainstay.topics.command.GroupSettingCommand;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,6 +29,11 @@ public final class GroupSettingsMachine extends SmallMachine<GroupSettingCommand
     /// Returns a group's non-default settings as of the last published command. Any thread.
     public Map<String, String> overrides(String group) {
         return views.getOrDefault(group, Map.of());
+    }
+
+    /// Returns a live view of all non-default settings, by group. Any thread.
+    public Map<String, Map<String, String>> all() {
+        return Collections.unmodifiableMap(views);
     }
 
     /// Notifies `subscriber` of every group with settings, and then of each change. Apply thread.

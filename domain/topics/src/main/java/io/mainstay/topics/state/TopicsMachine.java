@@ -3,6 +3,7 @@ package io.mainstay.topics.state;
 import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.QualifiedName;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
@@ -121,6 +122,7 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
         marks.putAll(command.marks());
         return put(
                 new TopicView(
+                        topic.namespace(),
                         topic.name(),
                         topic.id(),
                         topic.number(),
@@ -131,16 +133,19 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
     }
 
     private static Rejected notFound(String name) {
-        return new Rejected(Reason.NOT_FOUND, "Unknown topic '" + name + "'");
+        return new Rejected(Reason.NOT_FOUND, "Unknown topic '" + QualifiedName.nameOf(name) + "'");
     }
 
     private TopicChangeOutcome create(UUID id, Create request, boolean legacy) {
         if (topics.containsKey(request.name())) {
-            return new Rejected(Reason.EXISTS, "Topic '" + request.name() + "' already exists");
+            return new Rejected(
+                    Reason.EXISTS,
+                    "Topic '" + QualifiedName.nameOf(request.name()) + "' already exists");
         }
         return put(
                 new TopicView(
-                        request.name(),
+                        QualifiedName.namespaceOf(request.name()),
+                        QualifiedName.nameOf(request.name()),
                         id,
                         ++created,
                         assignRaftGroups(request.name(), List.of(), request.partitions()),
@@ -173,11 +178,12 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
             return new Rejected(
                     Reason.BAD_PARTITIONS,
                     "Topic '%s' already has %d partitions; the new count (%d) must be higher"
-                            .formatted(name, topic.partitions(), partitions));
+                            .formatted(topic.name(), topic.partitions(), partitions));
         }
         return put(
                 new TopicView(
-                        name,
+                        topic.namespace(),
+                        topic.name(),
                         topic.id(),
                         topic.number(),
                         assignRaftGroups(name, topic.raftGroups(), partitions),
@@ -203,6 +209,7 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
                         });
         return put(
                 new TopicView(
+                        topic.namespace(),
                         topic.name(),
                         topic.id(),
                         topic.number(),
@@ -213,7 +220,7 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
     }
 
     private Done put(TopicView topic) {
-        topics.put(topic.name(), topic);
+        topics.put(topic.storedName(), topic);
         return new Done(topic);
     }
 
@@ -237,7 +244,7 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
         boolean extended = writtenVersion() == SNAPSHOT_VERSION;
         out.number(created).number(topics.size());
         for (TopicView topic : topics.values()) {
-            out.text(topic.name());
+            out.text(topic.storedName());
             out.number(topic.id().getMostSignificantBits());
             out.number(topic.id().getLeastSignificantBits());
             out.number(topic.number()).number(topic.partitions());
@@ -278,7 +285,8 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
                     version == LEGACY_SNAPSHOT ? Map.of() : TopicMetadataCommandCodec.readMarks(in);
             put(
                     new TopicView(
-                            name,
+                            QualifiedName.namespaceOf(name),
+                            QualifiedName.nameOf(name),
                             id,
                             number,
                             List.copyOf(groups),

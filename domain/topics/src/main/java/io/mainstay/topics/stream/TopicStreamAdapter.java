@@ -1,18 +1,20 @@
 package io.mainstay.topics.stream;
 
+import io.mainstay.common.QualifiedName;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.TopicRecordAccess;
 import io.mainstay.platform.Threads;
 import io.mainstay.platform.WorkerPool;
-import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.KafkaAcl;
+import io.mainstay.topics.api.NamespaceLimits;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.ReadOutcome;
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicChangeOutcome;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
+import io.mainstay.topics.namespace.TopicNamespaces;
 
 import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
 import org.jspecify.annotations.Nullable;
@@ -25,14 +27,15 @@ import java.util.function.Consumer;
 
 /// Implements [TopicRecordAccess] on top of [TopicStore], for AMQP streams whose messages are
 /// stored in a topic. Streams cannot use a topic that has ACLs, because the identity of their
-/// clients is not known here.
+/// clients is not known here. Topic names are [qualified][QualifiedName].
 public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseable {
 
     private static final String RESTRICTED_MESSAGE =
             "topic '%s' is internal or has ACLs, so only Kafka clients may use it";
 
     private final TopicStore topicStore;
-    private final AclStore acls;
+    private final TopicNamespaces namespaces;
+    private final NamespaceLimits limits;
     private final Set<String> internal;
 
     /// Decompress and parse records, which may be slow.
@@ -40,33 +43,51 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
 
     /// @param internal the names of the node's internal topics
     public TopicStreamAdapter(
-            TopicStore topicStore, AclStore acls, Set<String> internal, Threads threads) {
+            TopicStore topicStore,
+            TopicNamespaces namespaces,
+            NamespaceLimits limits,
+            Set<String> internal,
+            Threads threads) {
         this.topicStore = topicStore;
-        this.acls = acls;
+        this.namespaces = namespaces;
+        this.limits = limits;
         this.internal = internal;
         this.workers = new WorkerPool(threads, "mainstay-topic-streams", 1);
     }
 
-    private boolean isRestricted(String topic) {
-        return internal.contains(topic)
-                || acls.current().all().stream()
-                        .anyMatch(acl -> acl.matchesResource(KafkaAcl.TOPIC, topic));
+    private boolean isRestricted(String namespace, String name) {
+        return internal.contains(name)
+                || namespaces.in(namespace).acls().current().all().stream()
+                        .anyMatch(acl -> acl.matchesResource(KafkaAcl.TOPIC, name));
+    }
+
+    @Override
+    public boolean hasNamespace(String namespace) {
+        return limits.exists(namespace);
     }
 
     private @Nullable TopicView open(String topic, int partition) {
         TopicView view = topicStore.topics().topic(topic);
-        return view == null || !view.hasPartition(partition) || isRestricted(topic) ? null : view;
+        return view == null
+                        || !view.hasPartition(partition)
+                        || isRestricted(view.namespace(), view.name())
+                ? null
+                : view;
     }
 
     @Override
     public CompletableFuture<String> ensureTopic(String topic) {
-        if (isRestricted(topic)) {
-            return CompletableFuture.completedFuture(RESTRICTED_MESSAGE.formatted(topic));
+        String namespace = QualifiedName.namespaceOf(topic);
+        String name = QualifiedName.nameOf(topic);
+        if (isRestricted(namespace, name)) {
+            return CompletableFuture.completedFuture(RESTRICTED_MESSAGE.formatted(name));
         }
         TopicView view = topicStore.topics().topic(topic);
         return view == null
-                ? topicStore
-                        .change(new TopicChange.Create(topic, 1, Map.of()))
+                ? namespaces
+                        .in(namespace)
+                        .store()
+                        .change(new TopicChange.Create(name, 1, Map.of()))
                         .thenApply(this::errorMessage)
                 : CompletableFuture.completedFuture(errorMessage(view));
     }
@@ -162,7 +183,8 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
                     new ReadResult(
                             List.of(),
                             offset,
-                            "topic '%s' was deleted or is no longer accessible".formatted(topic)));
+                            "topic '%s' was deleted or is no longer accessible"
+                                    .formatted(QualifiedName.nameOf(topic))));
             return;
         }
         topicStore.readLocal(

@@ -2,6 +2,7 @@ package io.mainstay.topics.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.NamespaceName;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.platform.Clock;
@@ -137,6 +138,7 @@ class TimestampSearchTest {
 
     private static TopicView topic(String policy, Map<Integer, ArrivalMark> marks) {
         return new TopicView(
+                NamespaceName.DEFAULT,
                 "t",
                 new UUID(1, 1),
                 1,

@@ -20,6 +20,7 @@ import io.mainstay.topics.api.ShareGroupPartition;
 import io.mainstay.topics.api.ShareProgress;
 import io.mainstay.topics.api.ShareProgressStore;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
+import io.mainstay.topics.coordinator.ConsumerGroupCoordinators;
 import io.mainstay.topics.coordinator.TransactionCoordinator;
 import io.mainstay.topics.coordinator.TransactionStateStore;
 import io.mainstay.topics.state.PartitionsMachine;
@@ -48,7 +49,7 @@ final class SimulatedBroker {
     final Map<Integer, PartitionsMachine> partitions =
             data.partitions().perReplica(Replica::machine);
     TopicStoreService topicStore;
-    ConsumerGroupCoordinator groups;
+    ConsumerGroupCoordinators groups;
     TransactionCoordinator transactions;
 
     private final boolean readsWithoutBarrier;
@@ -100,13 +101,13 @@ final class SimulatedBroker {
                 new TransactionStateStore(data.producers(), topicStore, () -> FormatLevel.NEWEST);
         topicStore.setTransactionStore(log);
         groups =
-                new ConsumerGroupCoordinator(
+                new ConsumerGroupCoordinators(
                         platform,
                         new ConsumerGroupCoordinator.Executors(
                                 host.eventLoop(300_000), host.eventLoop(20_000_000)),
                         new ConsumerGroupCoordinator.Storage(
                                 readsWithoutBarrier ? faulty(meta) : meta, data.consumerGroups()),
-                        topicStore,
+                        _ -> topicStore,
                         log,
                         new NoShares(),
                         rpc);

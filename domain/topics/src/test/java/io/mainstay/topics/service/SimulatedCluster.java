@@ -2,6 +2,7 @@ package io.mainstay.topics.service;
 
 import static io.mainstay.topics.service.SimulatedBroker.MS;
 
+import io.mainstay.common.NamespaceName;
 import io.mainstay.kernel.group.SimHost;
 import io.mainstay.topics.api.TopicView;
 
@@ -96,6 +97,7 @@ final class SimulatedCluster {
         send(
                 broker ->
                         broker.groups
+                                .in(NamespaceName.DEFAULT)
                                 .handle(context, request, request.version())
                                 .thenApply(type::cast),
                 then);

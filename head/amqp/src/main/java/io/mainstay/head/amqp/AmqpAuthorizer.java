@@ -98,18 +98,23 @@ final class AmqpAuthorizer {
     /// Checks that the user may read the Kafka topic that a stream exposes, if it exposes one. The
     /// topics domain rejects streams of topics that have ACLs.
     void checkTopicStream(QueueView queue) throws AmqpException {
+        checkTopicStream(Operation.READ, queue);
+    }
+
+    void checkTopicStream(Operation operation, QueueView queue) throws AmqpException {
         String topic = queue.topic();
         if (topic == null) {
             return;
         }
         Principal current = currentUser();
-        Resource resource = Resource.inDefault(ResourceType.TOPIC, topic);
+
+        Resource resource = new Resource(ResourceType.TOPIC, queue.topicNamespace(), topic);
         if (current == null
                 || !Authorizer.authorize(current, Action.MESSAGE, resource).isAllowed()) {
             throw new AmqpException(
                     ReplyCode.ACCESS_REFUSED,
-                    "read access to %s refused for user '%s'"
-                            .formatted(resource, loginUser.name()));
+                    "%s access to %s refused for user '%s'"
+                            .formatted(operationName(operation), resource, loginUser.name()));
         }
     }
 

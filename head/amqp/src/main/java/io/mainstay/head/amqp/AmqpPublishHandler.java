@@ -114,6 +114,10 @@ final class AmqpPublishHandler implements PublishListener {
             return false;
         }
         if (holds.handles(content)) {
+            if (HeldPublishHandler.isHold(content)) {
+                // It is routed again on commit, when there is no user to authorize.
+                route(vhost, exchange, content);
+            }
             publishHeld(content);
             return false;
         }
@@ -174,6 +178,9 @@ final class AmqpPublishHandler implements PublishListener {
         } else {
             routingKeys.addFirst(content.routingKey());
             vhost.route(exchange, routingKeys, content, targets);
+        }
+        for (int i = 0; i < targets.size(); i++) {
+            channel.connection().authorizer().checkTopicStream(Operation.WRITE, targets.get(i));
         }
     }
 

@@ -41,6 +41,10 @@ final class HeldPublishHandler {
                 || hasHeader(content, ROLLBACK);
     }
 
+    static boolean isHold(AmqpContent content) {
+        return hasHeader(content, HOLD);
+    }
+
     /// A hold, commit or rollback to execute.
     interface Request {
 

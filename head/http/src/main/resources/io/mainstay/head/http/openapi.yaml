@@ -1319,6 +1319,7 @@ paths:
       operationId: topics
       summary: Lists the topics, with their sizes. Requires the VIEWER role.
       parameters:
+        - $ref: "#/components/parameters/Namespace"
         - $ref: "#/components/parameters/Page"
         - $ref: "#/components/parameters/PageSize"
         - $ref: "#/components/parameters/NamePart"
@@ -1341,6 +1342,7 @@ paths:
   /api/v1/messaging/topics/{topic}:
     parameters:
       - { name: topic, in: path, required: true, description: The topic name., schema: { type: string } }
+      - $ref: "#/components/parameters/Namespace"
     get:
       tags: [messaging]
       operationId: topic
@@ -1374,6 +1376,7 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
+        "409": { description: "The change would exceed the namespace's quota, or the topic was created concurrently." }
         "503": { $ref: "#/components/responses/Unavailable" }
     delete:
       tags: [messaging]
@@ -1392,6 +1395,7 @@ paths:
     parameters:
       - { name: topic, in: path, required: true, description: The topic name., schema: { type: string } }
       - { name: partition, in: path, required: true, description: The partition number., schema: { type: integer } }
+      - $ref: "#/components/parameters/Namespace"
     get:
       tags: [messaging]
       operationId: records
@@ -1417,6 +1421,7 @@ paths:
       operationId: groups
       summary: Lists the consumer groups. Requires the VIEWER role.
       parameters:
+        - $ref: "#/components/parameters/Namespace"
         - $ref: "#/components/parameters/Page"
         - $ref: "#/components/parameters/PageSize"
         - $ref: "#/components/parameters/NamePart"
@@ -1439,6 +1444,7 @@ paths:
   /api/v1/messaging/groups/{group}:
     parameters:
       - { name: group, in: path, required: true, description: The consumer group name., schema: { type: string } }
+      - $ref: "#/components/parameters/Namespace"
     get:
       tags: [messaging]
       operationId: group
@@ -1470,6 +1476,7 @@ paths:
     parameters:
       - { name: group, in: path, required: true, description: The consumer group name., schema: { type: string } }
       - { name: topic, in: path, required: true, description: The topic name., schema: { type: string } }
+      - $ref: "#/components/parameters/Namespace"
     put:
       tags: [messaging]
       operationId: resetGroup
@@ -1492,7 +1499,7 @@ paths:
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }
         "404": { $ref: "#/components/responses/NotFound" }
-        "409": { description: The group has active consumers. }
+        "409": { description: "The group has active consumers, or is new and would exceed the namespace's quota." }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/messaging/exchanges:
     parameters:

@@ -3,6 +3,7 @@ package io.mainstay.head.kafka;
 import static java.util.stream.Collectors.joining;
 
 import io.mainstay.access.api.AuditLog;
+import io.mainstay.common.QualifiedName;
 import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.KafkaAcl;
 
@@ -111,6 +112,9 @@ record AclCalls(AclStore acls) {
         }
         if (acl.name().isEmpty() || acl.name().length() > MAX_CHARACTERS) {
             return "Resource name must have 1 to 1024 characters";
+        }
+        if (QualifiedName.isReserved(acl.name())) {
+            return "Resource name must not start with U+0001";
         }
         if (!acl.principal().matches("User:.{1,1024}")
                 || acl.host().isEmpty()

@@ -1,5 +1,6 @@
 package io.mainstay.head.kafka;
 
+import io.mainstay.common.QualifiedName;
 import io.mainstay.topics.api.GroupSetting;
 import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.TopicView;
@@ -7,6 +8,7 @@ import io.mainstay.topics.api.TopicsView;
 
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
@@ -46,6 +48,7 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
@@ -54,6 +57,7 @@ import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.jspecify.annotations.Nullable;
 
@@ -78,13 +82,37 @@ final class AclRequirements {
     /// @return `null` for an unknown request type, which the caller should deny
     static @Nullable List<Requirement> of(ApiMessage request, TopicsView topics) {
         AclRequirements all = new AclRequirements(topics);
-        boolean known =
-                all.addForTopics(request)
-                        || all.addForConfigs(request)
-                        || all.addForGroups(request)
-                        || all.addForTransactions(request)
-                        || all.addForShareGroups(request);
-        return known ? all.requirements : null;
+        return all.addFor(request) ? all.requirements : null;
+    }
+
+    /// @return whether the request type is known
+    private boolean addFor(ApiMessage request) {
+        return addForTopics(request)
+                || addForConfigs(request)
+                || addForGroups(request)
+                || addForTransactions(request)
+                || addForShareGroups(request);
+    }
+
+    /// Returns the error for a request that names a group or transactional id that is
+    /// [reserved][QualifiedName#isReserved], or `null`. Such a topic name is simply invalid.
+    static @Nullable ApiException findReservedName(ApiMessage request) {
+        AclRequirements all = new AclRequirements(TopicsView.NONE);
+        if (request instanceof ProduceRequestData produce) {
+            all.requireTransactionalId(KafkaAcl.WRITE, produce.transactionalId());
+        } else if (!(request instanceof FindCoordinatorRequestData)) {
+            // Clients report the error of the next request better than that of FindCoordinator.
+            all.addFor(request);
+        }
+        for (Requirement named : all.requirements) {
+            if (named.resource != KafkaAcl.TOPIC && QualifiedName.isReserved(named.name)) {
+                return (named.resource == KafkaAcl.GROUP
+                                ? Errors.INVALID_GROUP_ID
+                                : Errors.INVALID_REQUEST)
+                        .exception("Group ids and transactional ids must not start with U+0001");
+            }
+        }
+        return null;
     }
 
     /// Returns the name of a topic given by name or id, or `null` if the id is unknown.

@@ -86,7 +86,10 @@ record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
                 || Authorizer.authorize(
                                 permissions.user(),
                                 Action.WRITE,
-                                Resource.inDefault(ResourceType.CONSUMER_GROUP, commit.groupId()))
+                                new Resource(
+                                        ResourceType.CONSUMER_GROUP,
+                                        permissions.user().home(),
+                                        commit.groupId()))
                         .isAllowed();
     }
 

@@ -20,6 +20,7 @@ import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.stream.ChunkedWriteHandler;
 import io.netty.util.ReferenceCountUtil;
 
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.network.ClientInformation;
 import org.apache.kafka.common.network.ListenerName;
@@ -69,6 +70,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
 
     /// Time that a socket stays open for responses after the client's input has ended.
     private static final long HALF_CLOSED_SECONDS = 30;
+
+    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
     /// Requests that may wait for a long time, and are useless without their response.
     private static final Set<Short> LONG_POLLS =
@@ -325,7 +328,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         sasl.beforeRequest(key, caller());
         RequestContext requestContext = requestContext(context, header);
         throttle.startTiming(requestContext);
-        AbstractRequest request = requestContext.parseRequest(bytes).request;
+        BoundedRequestReader reader = new BoundedRequestReader(bytes, HEAP_BYTES);
+        AbstractRequest request = reader.parse(requestContext);
         InFlightRequest pending =
                 new InFlightRequest(
                         key,
@@ -352,10 +356,19 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         if (user == null && key != ApiKeys.API_VERSIONS) {
             throw new IOException("%s request before authentication".formatted(key.name));
         }
-        if (user != null
-                && key != ApiKeys.API_VERSIONS
-                && !KafkaRoleAuthorizer.authorize(user, key)) {
-            call.reject(Errors.CLUSTER_AUTHORIZATION_FAILED.exception());
+        if (user != null && key != ApiKeys.API_VERSIONS) {
+            roleAuthorizer.checkSameNamespace(user);
+            if (!KafkaRoleAuthorizer.authorize(user, key)) {
+                call.reject(Errors.CLUSTER_AUTHORIZATION_FAILED.exception());
+                return;
+            }
+        }
+        ApiException reserved =
+                reader.hasReservedString()
+                        ? AclRequirements.findReservedName(request.data())
+                        : null;
+        if (reserved != null) {
+            call.reject(reserved);
             return;
         }
         if (request.data() instanceof FetchRequestData fetch) {

@@ -1,6 +1,8 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.access.api.AccessControl;
+import io.mainstay.common.Check;
+import io.mainstay.common.NamespaceName;
 import io.mainstay.common.NodeServices;
 import io.mainstay.platform.Platform;
 import io.mainstay.topics.api.AclStore;
@@ -12,6 +14,7 @@ import io.mainstay.topics.api.ShareGroupDelivery;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
 import io.mainstay.topics.coordinator.TransactionCoordinator;
+import io.mainstay.topics.namespace.TopicNamespace;
 
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +27,9 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// Creates the request handlers and maps each API key to one. Register a new request type here.
-/// Immutable after construction.
+/// Creates the request handlers of one namespace and maps each API key to one. Register a new
+/// request type here. The handlers get only the services of that [TopicNamespace], so they use the
+/// names of clients as they are. Immutable after construction.
 final class KafkaHandlerRegistry {
 
     /// Requests that the group coordinator handles.
@@ -44,6 +48,21 @@ final class KafkaHandlerRegistry {
                     ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
                     ApiKeys.DELETE_SHARE_GROUP_OFFSETS);
 
+    /// Requests that change a group's members or offsets, and so must pass the [GroupGuard].
+    private static final Set<ApiKeys> GROUP_MEMBER_KEYS =
+            Set.of(
+                    ApiKeys.JOIN_GROUP,
+                    ApiKeys.SYNC_GROUP,
+                    ApiKeys.HEARTBEAT,
+                    ApiKeys.LEAVE_GROUP,
+                    ApiKeys.OFFSET_COMMIT,
+                    ApiKeys.TXN_OFFSET_COMMIT,
+                    ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+                    ApiKeys.SHARE_GROUP_HEARTBEAT,
+                    ApiKeys.SHARE_FETCH,
+                    ApiKeys.SHARE_ACKNOWLEDGE,
+                    ApiKeys.ALTER_SHARE_GROUP_OFFSETS);
+
     private static final Set<ApiKeys> GROUP_DESCRIBE_KEYS =
             Set.of(
                     ApiKeys.DESCRIBE_GROUPS,
@@ -58,19 +77,20 @@ final class KafkaHandlerRegistry {
 
     KafkaHandlerRegistry(
             KafkaConfig config,
+            TopicNamespace namespace,
             NodeServices services,
             KafkaVersionTable versions,
             ResponseMemory responseMemory,
             Platform platform) {
-        TopicStore logs = services.get(TopicStore.class);
-        ConsumerGroupCoordinator consumers = services.get(ConsumerGroupCoordinator.class);
-        ProducerTransactions transactions = services.get(ProducerTransactions.class);
+        TopicStore logs = namespace.store();
+        ConsumerGroupCoordinator consumers = namespace.groups();
+        ProducerTransactions transactions = namespace.transactions();
         PartitionProducers producers = services.get(PartitionProducers.class);
         AccessControl access = services.get(AccessControl.class);
-        AclStore acls = services.get(AclStore.class);
+        AclStore acls = namespace.acls();
         QuotaStore quotas = services.get(QuotaStore.class);
-        ShareGroupDelivery shares = services.get(ShareGroupDelivery.class);
-        GroupSettingStore groupSettings = services.get(GroupSettingStore.class);
+        ShareGroupDelivery shares = namespace.shares();
+        GroupSettingStore groupSettings = namespace.groupSettings();
         TopicResolver topics = new TopicResolver(logs);
         BrokerAddresses brokers = new BrokerAddresses(config, logs);
         MetadataCalls metadata =
@@ -78,9 +98,11 @@ final class KafkaHandlerRegistry {
                         config,
                         logs,
                         brokers,
-                        Map.of(
-                                ConsumerGroupCoordinator.TOPIC, consumers::ensureTopic,
-                                TransactionCoordinator.TOPIC, transactions::ensureTopic));
+                        namespace.name().equals(NamespaceName.DEFAULT)
+                                ? Map.of(
+                                        ConsumerGroupCoordinator.TOPIC, consumers::ensureTopic,
+                                        TransactionCoordinator.TOPIC, transactions::ensureTopic)
+                                : Map.of(ConsumerGroupCoordinator.TOPIC, consumers::ensureTopic));
         TopicCalls topicCalls = new TopicCalls(config, logs, topics);
         ConfigCalls configCalls =
                 new ConfigCalls(
@@ -163,6 +185,14 @@ final class KafkaHandlerRegistry {
         handlers.put(ApiKeys.ELECT_LEADERS, placementCalls::electLeaders);
         handlers.put(ApiKeys.LIST_PARTITION_REASSIGNMENTS, placementCalls::listReassignments);
         handlers.put(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, placementCalls::alterReassignments);
+        GroupGuard guard =
+                new GroupGuard(
+                        namespace.name(), namespace.groupOwnership(), namespace.groupQuota());
+        for (ApiKeys key : GROUP_MEMBER_KEYS) {
+            permissionAwareHandlers.put(
+                    key, guard.wrap(Check.present(find(key), "No handler for %s", key)));
+            handlers.remove(key);
+        }
     }
 
     /// Returns the API keys that are advertised to clients.
@@ -170,10 +200,6 @@ final class KafkaHandlerRegistry {
         Set<ApiKeys> keys = EnumSet.copyOf(handlers.keySet());
         keys.addAll(permissionAwareHandlers.keySet());
         return keys;
-    }
-
-    boolean contains(ApiKeys key) {
-        return handlers.containsKey(key) || permissionAwareHandlers.containsKey(key);
     }
 
     /// Returns `null` if the API key has no handler.

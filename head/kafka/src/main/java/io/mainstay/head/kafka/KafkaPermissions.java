@@ -60,13 +60,13 @@ record KafkaPermissions(Principal user, AclSet acls, String host) {
 
     boolean isExemptFromAcls() {
         return acls.isEmpty()
-                || Authorizer.isAllowed(user, Action.BYPASS_ACLS, KafkaRoleAuthorizer.TOPICS);
+                || Authorizer.isAllowed(user, Action.BYPASS_ACLS, KafkaRoleAuthorizer.topics(user));
     }
 
     /// Whether the user's role allows a request.
     boolean allows(ApiKeys request) {
         return Authorizer.isAllowed(
-                user, KafkaRoleAuthorizer.action(request), KafkaRoleAuthorizer.TOPICS);
+                user, KafkaRoleAuthorizer.action(request), KafkaRoleAuthorizer.topics(user));
     }
 
     /// Returns the authorized operations on a topic, as the protocol's bit field.

@@ -1,12 +1,13 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.access.api.Principal;
+import io.mainstay.common.NamespaceName;
 import io.mainstay.common.NodeServices;
 import io.mainstay.platform.Platform;
-import io.mainstay.topics.api.AclStore;
-import io.mainstay.topics.api.ProducerTransactions;
 import io.mainstay.topics.api.QuotaStore;
 import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.namespace.TopicNamespace;
+import io.mainstay.topics.namespace.TopicNamespaces;
 
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -14,10 +15,15 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 
-/// Authorizes each request and dispatches it to its handler in the [KafkaHandlerRegistry]. Shared
-/// by all connections, as are its memory budgets and its quota meter.
+/// Authorizes each request and dispatches it to its handler in the [KafkaHandlerRegistry] of the
+/// sender's home namespace. Shared by all connections, as are its memory budgets and its quota
+/// meter.
 final class KafkaRequestDispatcher {
 
     private static final Logger LOG = LoggerFactory.getLogger(KafkaRequestDispatcher.class);
@@ -30,8 +36,9 @@ final class KafkaRequestDispatcher {
 
     private final KafkaConfig config;
     private final KafkaVersionTable versions;
-    private final KafkaHandlerRegistry handlers;
-    private final KafkaAclAuthorizer aclAuthorizer;
+    private final Function<String, NamespaceHandlers> createHandlers;
+    private final Map<String, NamespaceHandlers> byNamespace = new ConcurrentHashMap<>();
+    private final Set<ApiKeys> supportedKeys;
     private final QuotaMeter meter;
 
     private final ResponseMemory responseMemory =
@@ -45,14 +52,30 @@ final class KafkaRequestDispatcher {
     private final RequestMemory requestMemory =
             new RequestMemory(Runtime.getRuntime().maxMemory() / REQUEST_HEAP_DIVISOR);
 
+    private record NamespaceHandlers(KafkaHandlerRegistry registry, KafkaAclAuthorizer acls) {}
+
     KafkaRequestDispatcher(KafkaConfig config, NodeServices services, Platform platform) {
         this.config = config;
-        this.versions = new KafkaVersionTable(services.get(ProducerTransactions.class));
-        this.handlers =
-                new KafkaHandlerRegistry(config, services, versions, responseMemory, platform);
-        this.aclAuthorizer =
-                new KafkaAclAuthorizer(
-                        services.get(TopicStore.class), services.get(AclStore.class));
+        TopicNamespaces namespaces = services.get(TopicNamespaces.class);
+        this.versions = new KafkaVersionTable(namespaces.in(NamespaceName.DEFAULT).transactions());
+        this.createHandlers =
+                name -> {
+                    TopicNamespace namespace = namespaces.in(name);
+                    return new NamespaceHandlers(
+                            new KafkaHandlerRegistry(
+                                    config,
+                                    namespace,
+                                    services,
+                                    versions,
+                                    responseMemory,
+                                    platform),
+                            new KafkaAclAuthorizer(namespace.store(), namespace.acls()));
+                };
+        this.supportedKeys =
+                byNamespace
+                        .computeIfAbsent(NamespaceName.DEFAULT, createHandlers)
+                        .registry
+                        .supportedKeys();
         this.meter = new QuotaMeter(services.get(QuotaStore.class), platform.clock());
     }
 
@@ -80,7 +103,7 @@ final class KafkaRequestDispatcher {
     /// Whether this API key and version are supported.
     boolean supports(ApiKeys key, short version) {
         boolean known =
-                handlers.contains(key)
+                supportedKeys.contains(key)
                         || key == ApiKeys.SASL_HANDSHAKE
                         || key == ApiKeys.SASL_AUTHENTICATE;
         return known && versions.supports(key, version);
@@ -89,22 +112,38 @@ final class KafkaRequestDispatcher {
     /// @param user the sender, whose role has already been checked
     void dispatch(KafkaCall call, Principal user) {
         ApiKeys key = call.context().header.apiKey();
-        BiConsumer<KafkaCall, KafkaPermissions> handler = handlers.find(key);
+        NamespaceHandlers handlers = byNamespace.computeIfAbsent(user.home(), createHandlers);
+        BiConsumer<KafkaCall, KafkaPermissions> handler = handlers.registry.find(key);
         if (handler == null) {
             call.reject(Errors.UNSUPPORTED_VERSION.exception());
             return;
         }
         try {
-            aclAuthorizer.authorize(call, user, handler);
-        } catch (ApiException rejected) {
-            call.reject(rejected);
+            handlers.acls.authorize(call, user, handler);
         } catch (RuntimeException e) {
-            LOG.error(
-                    "Request {} from Kafka client {} failed",
-                    key.name,
-                    call.context().clientId(),
-                    e);
-            call.reject(Errors.UNKNOWN_SERVER_ERROR.exception());
+            onFailure(call, e);
         }
+    }
+
+    /// Runs a later step of a request, and responds with an error if it throws.
+    static void run(KafkaCall call, Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException e) {
+            onFailure(call, e);
+        }
+    }
+
+    private static void onFailure(KafkaCall call, RuntimeException failure) {
+        if (failure instanceof ApiException) {
+            call.reject(failure);
+            return;
+        }
+        LOG.error(
+                "Request {} from Kafka client {} failed",
+                call.context().header.apiKey().name,
+                call.context().clientId(),
+                failure);
+        call.reject(Errors.UNKNOWN_SERVER_ERROR.exception());
     }
 }

@@ -1,6 +1,7 @@
 package io.mainstay.head.kafka;
 
 import io.mainstay.access.api.Action;
+import io.mainstay.access.api.AuditLog;
 import io.mainstay.access.api.Authorizer;
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Resource;
@@ -10,6 +11,7 @@ import io.mainstay.head.base.Authenticator;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -57,8 +59,11 @@ final class KafkaRoleAuthorizer {
                     ApiKeys.ELECT_LEADERS,
                     ApiKeys.ALTER_PARTITION_REASSIGNMENTS);
 
-    /// Stands for topics, groups and transactional ids, which share one namespace.
-    static final Resource TOPICS = Resource.inDefault(ResourceType.TOPIC, "");
+    /// Requests about the replicas and leaders that all namespaces share.
+    private static final Set<ApiKeys> CLUSTER_WIDE_KEYS =
+            EnumSet.of(ApiKeys.ELECT_LEADERS, ApiKeys.ALTER_PARTITION_REASSIGNMENTS);
+
+    private static final Resource DEFAULT_TOPICS = Resource.inDefault(ResourceType.TOPIC, "");
 
     /// Only an admin may view or change users and their permissions, as in every other protocol.
     private static final Set<ApiKeys> ADMINISTER_KEYS =
@@ -75,6 +80,9 @@ final class KafkaRoleAuthorizer {
     private long revision = -1;
     private @Nullable Principal lastPrincipal;
     private @Nullable Principal user;
+
+    /// The namespace of the connection's first request after authentication.
+    private @Nullable String namespace;
 
     KafkaRoleAuthorizer(Authenticator authenticator) {
         this.authenticator = authenticator;
@@ -97,6 +105,26 @@ final class KafkaRoleAuthorizer {
         return user;
     }
 
+    /// Fails if the user's home differs from that of the connection's earlier requests. The client
+    /// has metadata, sessions and producer ids of that namespace.
+    void checkSameNamespace(Principal current) throws IOException {
+        if (namespace == null) {
+            namespace = current.home();
+        } else if (!namespace.equals(current.home())) {
+            throw new IOException(
+                    "the home namespace of user '%s' changed from '%s' to '%s'"
+                            .formatted(current.displayName(), namespace, current.home()));
+        }
+    }
+
+    /// Returns the resource that stands for the topics, groups and transactional ids in the user's
+    /// home namespace.
+    static Resource topics(Principal user) {
+        return user.home().equals(Resource.DEFAULT_NAMESPACE)
+                ? DEFAULT_TOPICS
+                : new Resource(ResourceType.TOPIC, user.home(), "");
+    }
+
     static Action action(ApiKeys key) {
         if (READ_KEYS.contains(key)) {
             return Action.READ;
@@ -109,19 +137,27 @@ final class KafkaRoleAuthorizer {
 
     /// Decides on a request, and writes a denial to the audit log.
     static boolean authorize(Principal user, ApiKeys key) {
-        return Authorizer.authorize(user, action(key), TOPICS).isAllowed();
+        if (!Authorizer.authorize(user, action(key), topics(user)).isAllowed()) {
+            return false;
+        }
+        if (CLUSTER_WIDE_KEYS.contains(key) && !Authorizer.isClusterOperator(user)) {
+            AuditLog.denied(
+                    user.name(), key.name, "not allowed for a user that is bound to namespaces");
+            return false;
+        }
+        return true;
     }
 
     /// Whether the user may use the Kafka listeners at all.
     static boolean canAuthenticate(Principal user) {
-        return Authorizer.isAllowed(user, Action.READ, TOPICS);
+        return Authorizer.isAllowed(user, Action.READ, topics(user));
     }
 
     /// Returns the reason why the user may not.
     static String rejectionReason(Principal user) {
-        return user.canAccess(TOPICS.namespace())
+        return user.canAccess(user.home())
                 ? "This user is not authorized to use topics"
-                : "User %s is restricted to %s, but topics are in namespace '%s'"
-                        .formatted(user.displayName(), user.namespaces(), TOPICS.namespace());
+                : "User %s is restricted to %s, but its home namespace is '%s'"
+                        .formatted(user.displayName(), user.namespaces(), user.home());
     }
 }

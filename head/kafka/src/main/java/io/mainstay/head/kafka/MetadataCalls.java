@@ -1,8 +1,10 @@
 package io.mainstay.head.kafka;
 
+import io.mainstay.access.api.AuditLog;
 import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.topics.api.TopicChange;
+import io.mainstay.topics.api.TopicChangeOutcome;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 
@@ -122,13 +124,26 @@ record MetadataCalls(
                     errorTopic(name, Errors.TOPIC_AUTHORIZATION_FAILED));
         }
         Supplier<CompletableFuture<Boolean>> internal = internalTopics.get(name);
+        if (internal == null && TopicResolver.isInternal(name)) {
+            // This namespace does not have that topic.
+            return CompletableFuture.completedFuture(found);
+        }
         CompletableFuture<?> created =
                 internal == null
                         ? logs.change(
                                 new TopicChange.Create(name, config.defaultPartitions(), Map.of()))
                         : internal.get();
         return created.thenApply(
-                _ -> {
+                outcome -> {
+                    if (outcome instanceof TopicChangeOutcome.Rejected(var reason, String message)
+                            && reason == TopicChangeOutcome.Reason.QUOTA_EXCEEDED) {
+                        // The response has no field for the message.
+                        AuditLog.denied(
+                                permissions.user().name(),
+                                "creation of topic '%s'".formatted(name),
+                                message);
+                        return errorTopic(name, Errors.POLICY_VIOLATION);
+                    }
                     TopicView topic = logs.topics().topic(name);
                     return topic == null
                             ? errorTopic(name, Errors.LEADER_NOT_AVAILABLE)

@@ -337,7 +337,8 @@ final class SaslHandler {
     }
 
     private static boolean isAdmitted(Principal principal, KafkaClientState caller) {
-        return Authorizer.authorize(principal, Action.READ, KafkaRoleAuthorizer.TOPICS).isAllowed()
+        return Authorizer.authorize(principal, Action.READ, KafkaRoleAuthorizer.topics(principal))
+                        .isAllowed()
                 && GuestRule.isAllowed(principal.name(), caller.remote());
     }
 

@@ -315,6 +315,7 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
             case BAD_PARTITIONS -> Errors.INVALID_PARTITIONS;
             case BAD_SETTING -> Errors.INVALID_CONFIG;
             case UNAVAILABLE -> Errors.NOT_CONTROLLER;
+            case QUOTA_EXCEEDED -> Errors.POLICY_VIOLATION;
         };
     }
 }

@@ -1,8 +1,14 @@
 package io.mainstay.head.rabbitmq;
 
+import io.mainstay.access.api.Action;
 import io.mainstay.access.api.AuditLog;
+import io.mainstay.access.api.Authorizer;
 import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.Resource;
+import io.mainstay.access.api.ResourceType;
+import io.mainstay.access.api.Role;
 import io.mainstay.access.api.UserTags;
+import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TopologyView.Operation;
 
@@ -13,9 +19,10 @@ import java.util.List;
 /// The authenticated user of a management API request, with the tags that determine its access. An
 /// administrator has full access, even to virtual hosts where it has no permissions.
 ///
-/// @param isBound whether the user is bound to namespaces
+/// @param principal has the namespaces that the user is bound to
 /// @param openVhost see [Principal#openVhost]
-record ManagementUser(String name, List<String> tags, boolean isBound, @Nullable String openVhost) {
+record ManagementUser(
+        String name, List<String> tags, Principal principal, @Nullable String openVhost) {
 
     /// The name of the default exchange in permission checks.
     private static final String DEFAULT_EXCHANGE = "amq.default";
@@ -25,7 +32,7 @@ record ManagementUser(String name, List<String> tags, boolean isBound, @Nullable
     }
 
     ManagementUser(String name, List<String> tags) {
-        this(name, tags, false, null);
+        this(name, tags, new Principal(name, Role.CLIENT), null);
     }
 
     /// A user that is bound to namespaces sees only its own virtual hosts, so it has the tag
@@ -41,13 +48,13 @@ record ManagementUser(String name, List<String> tags, boolean isBound, @Nullable
                                                 : tag)
                         .distinct()
                         .toList(),
-                principal.isBound(),
+                principal,
                 principal.openVhost());
     }
 
     /// A policy can move any queue's messages, so a bound user needs full permissions to change one.
     void checkPolicyChange(TopologyView view, String vhost) throws ManagementApiException {
-        if (isBound && !operates(vhost) && !view.hasFullPermissions(name, vhost)) {
+        if (principal.isBound() && !operates(vhost) && !view.hasFullPermissions(name, vhost)) {
             AuditLog.denied(name, "change of a policy in vhost '" + vhost + "'", "no permission");
             throw ManagementApiException.notAuthorised(
                     "User needs '.*' to configure, write and read in order to change policies");
@@ -107,6 +114,20 @@ record ManagementUser(String name, List<String> tags, boolean isBound, @Nullable
                                     resourceName,
                                     vhost,
                                     name));
+        }
+    }
+
+    /// Checks that the user may write to the Kafka topic that a stream exposes, if it exposes one.
+    void checkTopicStream(QueueView queue) throws ManagementApiException {
+        String topic = queue.topic();
+        if (topic == null) {
+            return;
+        }
+        Resource resource = new Resource(ResourceType.TOPIC, queue.topicNamespace(), topic);
+        if (!Authorizer.authorize(principal, Action.MESSAGE, resource).isAllowed()) {
+            throw ManagementApiException.notAuthorised(
+                    "ACCESS_REFUSED - write access to %s refused for user '%s'"
+                            .formatted(resource, name));
         }
     }
 

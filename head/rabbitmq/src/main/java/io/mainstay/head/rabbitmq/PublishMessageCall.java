@@ -68,6 +68,9 @@ final class PublishMessageCall {
             ManagementPermissionChecks.checkTopic(request, exchange.name(), Operation.WRITE, key);
         }
         List<QueueView> targets = route(request.vhost(), exchange, message);
+        for (QueueView target : targets) {
+            request.caller().checkTopicStream(target);
+        }
         request.services()
                 .messaging()
                 .traffic()

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /// Validates queue declarations, independently of the current topology.
 ///
@@ -101,6 +102,19 @@ public final class QueueRules {
         return topicError == null
                 ? null
                 : invalidArgument(TopicArgument.NAME, resource, topicError);
+    }
+
+    /// Rejects a topic-backed stream in a virtual host that has no namespace.
+    public static @Nullable Rejected validateTopicNamespace(
+            DeclareQueue request, Predicate<String> hasNamespace) {
+        if (request.arguments().get(TopicArgument.NAME) == null
+                || TopicArgument.hasTopics(request.vhost(), hasNamespace)) {
+            return null;
+        }
+        return invalidArgument(
+                TopicArgument.NAME,
+                "queue '%s' in vhost '%s'".formatted(request.name(), request.vhost()),
+                "topic-backed streams are supported only in vhost '/' and in vhosts that are named after a namespace");
     }
 
     private static String typeError(FieldTable arguments) {

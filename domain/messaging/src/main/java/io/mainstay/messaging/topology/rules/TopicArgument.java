@@ -1,8 +1,11 @@
 package io.mainstay.messaging.topology.rules;
 
+import io.mainstay.common.NamespaceName;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.function.Predicate;
 
 /// The `x-topic` argument of a topic-backed stream. The stream must be named after its topic, so
 /// that a permission for a name is unambiguous: `orders` is the whole topic `orders`, and
@@ -11,7 +14,7 @@ public final class TopicArgument {
 
     public static final String NAME = "x-topic";
 
-    /// Topics belong to no virtual host. Access to this one grants access to them.
+    /// The virtual host whose streams expose the topics of the namespace `default`.
     private static final String VHOST = "/";
 
     private static final int MAX_DIGITS = 5;
@@ -30,14 +33,19 @@ public final class TopicArgument {
         if (topic == null) {
             return null;
         }
-        if (!request.vhost().equals(VHOST)) {
-            return "topic-backed streams are supported only in vhost '/'";
-        }
+
         String name = request.name();
         return name.equals(topic) || isPartitionName(name, topic + "-")
                 ? null
                 : "the stream must be named after its topic, '%1$s', or after a partition, such as '%1$s-0'"
                         .formatted(topic);
+    }
+
+    /// Returns whether the streams of a virtual host can expose topics. Each namespace has one such
+    /// virtual host, so that the permissions in only one grant access to its topics.
+    static boolean hasTopics(String vhost, Predicate<String> hasNamespace) {
+        return vhost.equals(VHOST)
+                || (!vhost.equals(NamespaceName.DEFAULT) && hasNamespace.test(vhost));
     }
 
     private static boolean isPartitionName(String name, String prefix) {

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Implements [Topology] (virtual hosts, exchanges, queues and bindings) on the state machine in
@@ -50,6 +51,7 @@ public final class TopologyService implements Topology {
     private final CommandWriter<TopologyOutcome> commands;
     private final int node;
     private volatile SingleReplicaPlacement placement;
+    private volatile Predicate<String> hasTopicNamespace = _ -> false;
 
     /// The connections that have declared an exclusive queue.
     private final Set<String> owners = ConcurrentHashMap.newKeySet();
@@ -87,6 +89,11 @@ public final class TopologyService implements Topology {
         return propose(new Boot(node, alone), true);
     }
 
+    /// Sets the test for the namespaces whose topics the virtual host of the same name can expose.
+    public void setTopicNamespaces(Predicate<String> hasNamespace) {
+        hasTopicNamespace = hasNamespace;
+    }
+
     @Override
     public TopologyView view() {
         return machine.view();
@@ -112,6 +119,9 @@ public final class TopologyService implements Topology {
 
     private CompletableFuture<TopologyOutcome> validateAndPropose(TopologyChange change) {
         Rejected rejection = TopologyChangeRules.validate(change);
+        if (rejection == null && change instanceof DeclareQueue queue) {
+            rejection = QueueRules.validateTopicNamespace(queue, hasTopicNamespace);
+        }
         if (rejection != null) {
             return CompletableFuture.completedFuture(compareWithExisting(change, rejection));
         }

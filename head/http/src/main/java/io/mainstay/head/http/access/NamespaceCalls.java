@@ -15,6 +15,7 @@ import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.ChangedJson;
 import io.mainstay.head.http.router.ListPager;
 import io.mainstay.head.http.router.ResponseType;
+import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,8 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /// `/api/v1/namespaces`: manages namespaces and their quotas.
@@ -89,7 +92,12 @@ final class NamespaceCalls {
     private void show(AdminRequest request) {
         if (requireExisting(request)) {
             String name = request.pathParam(0);
-            request.respond(200, toJson(name, usersByHome(request), usage.of(name)));
+            Consumer<Map<String, Long>> response =
+                    request.onLoop(
+                            counts ->
+                                    request.respond(
+                                            200, toJson(name, usersByHome(request), counts)));
+            usage.of(name).exceptionally(_ -> usage.withoutGroups(name)).thenAccept(response);
         }
     }
 
@@ -179,8 +187,23 @@ final class NamespaceCalls {
             return;
         }
         String name = request.pathParam(0);
+        Consumer<Optional<Map<String, Long>>> next =
+                request.onLoop(
+                        counts ->
+                                counts.ifPresentOrElse(
+                                        known -> removeIfEmpty(request, name, known),
+                                        () ->
+                                                request.respondError(
+                                                        503,
+                                                        "UNAVAILABLE",
+                                                        ConsumerGroupAdmin.UNAVAILABLE,
+                                                        "a retry of the same request")));
+        usage.of(name).handle((counts, _) -> Optional.ofNullable(counts)).thenAccept(next);
+    }
+
+    private void removeIfEmpty(AdminRequest request, String name, Map<String, Long> counts) {
         String data =
-                usage.of(name).entrySet().stream()
+                counts.entrySet().stream()
                         .filter(count -> count.getValue() > 0)
                         .map(count -> count.getKey() + ": " + count.getValue())
                         .collect(Collectors.joining(", "));

@@ -57,6 +57,13 @@ final class BatchPublisher {
                                                     item.message.routingKey()))) {
                         return;
                     }
+                    if (!all.stream()
+                            .allMatch(
+                                    item ->
+                                            VhostPermissionGuard.authorizeTopics(
+                                                    request, item.targets))) {
+                        return;
+                    }
                     new BatchPublisher(
                                     request, MessagingCallSupport.openSession(request, messaging))
                             .publish(all);

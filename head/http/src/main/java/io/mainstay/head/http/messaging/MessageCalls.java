@@ -175,7 +175,9 @@ final class MessageCalls {
                                     ? null
                                     : MessagingCallSupport.findNonExclusiveQueue(
                                             request, vhost, to);
-                    if (source != null && target != null) {
+                    if (source != null
+                            && target != null
+                            && VhostPermissionGuard.authorizeTopics(request, List.of(target))) {
                         MessageMover.start(
                                 request,
                                 MessagingCallSupport.openSession(request, messaging),
@@ -210,7 +212,7 @@ final class MessageCalls {
                     vhost.route(exchange, message.routingKey(), message, targets);
                     if (targets.isEmpty()) {
                         request.respond(200, new PublishedJson(0));
-                    } else {
+                    } else if (VhostPermissionGuard.authorizeTopics(request, targets)) {
                         send(request, messaging, message, new ArrayList<>(targets));
                     }
                 });

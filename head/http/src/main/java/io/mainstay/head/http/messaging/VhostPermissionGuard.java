@@ -11,6 +11,9 @@ import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.VhostView;
 
+import java.util.Collection;
+import java.util.List;
+
 /// Lets a bound operator read through the admin API only the messages that it could read over
 /// AMQP. Each method responds with 403 and returns false if it may not.
 final class VhostPermissionGuard {
@@ -29,9 +32,21 @@ final class VhostPermissionGuard {
             return false;
         }
         QueueView queue = vhost.queue(name);
-        String topic = queue == null ? null : queue.topic();
-        return topic == null
-                || request.authorize(Action.MESSAGE, Resource.inDefault(ResourceType.TOPIC, topic));
+        return queue == null || authorizeTopics(request, List.of(queue));
+    }
+
+    /// Authorizes reading or writing the topics that the streams among the queues expose.
+    static boolean authorizeTopics(AdminRequest request, Collection<QueueView> queues) {
+        for (QueueView queue : queues) {
+            String topic = queue.topic();
+            if (topic != null
+                    && !request.authorize(
+                            Action.MESSAGE,
+                            new Resource(ResourceType.TOPIC, queue.topicNamespace(), topic))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// Authorizes a binding, which copies an exchange's messages to a queue that the caller may be

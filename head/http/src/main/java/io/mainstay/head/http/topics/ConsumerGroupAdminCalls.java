@@ -3,7 +3,6 @@ package io.mainstay.head.http.topics;
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.ResourceType;
 import io.mainstay.head.http.router.AdminAuditLog;
-import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
@@ -12,8 +11,10 @@ import io.mainstay.head.http.router.NamedJson;
 import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.ConsumerGroupAdmin.DeleteOutcome;
-import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
+import io.mainstay.topics.namespace.GroupAdmission;
+import io.mainstay.topics.namespace.TopicNamespace;
+import io.mainstay.topics.namespace.TopicNamespaces;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -26,48 +27,52 @@ import java.util.function.Consumer;
 
 /// Lists, describes and deletes consumer groups, and resets their offsets, under
 /// `/api/v1/messaging/groups`.
-///
-/// @param logs `null` if this node serves no topics, as is `groups`
-record ConsumerGroupAdminCalls(
-        @Nullable TopicStore logs, @Nullable ConsumerGroupAdmin groups, KafkaAclGuard acls) {
+final class ConsumerGroupAdminCalls {
 
     private static final String GROUPS = "/api/v1/messaging/groups";
     private static final String GROUP = GROUPS + "/{group}";
     private static final String GROUP_OFFSETS = GROUP + "/topics/{topic}";
 
-    List<AdminRoute> routes() {
+    private ConsumerGroupAdminCalls() {}
+
+    /// @param namespaces `null` if this node serves no topics
+    static List<AdminRoute> routes(@Nullable TopicNamespaces namespaces) {
         return List.of(
                 TopicRouteFactory.route(
                         HttpMethod.GET,
                         GROUPS,
-                        AdminPermission.inDefault(Action.MONITOR, ResourceType.CONSUMER_GROUP),
+                        Action.MONITOR,
+                        ResourceType.CONSUMER_GROUP,
                         ResponseType.pageOf(ConsumerGroupJson.class),
-                        groups,
+                        namespaces,
                         ConsumerGroupAdminCalls::groups),
                 TopicRouteFactory.route(
                         HttpMethod.GET,
                         GROUP,
-                        AdminPermission.inDefault(Action.MONITOR, ResourceType.CONSUMER_GROUP),
+                        Action.MONITOR,
+                        ResourceType.CONSUMER_GROUP,
                         ResponseType.of(ConsumerGroupDetailsJson.class),
-                        groups,
+                        namespaces,
                         ConsumerGroupAdminCalls::showGroup),
                 TopicRouteFactory.route(
                         HttpMethod.PUT,
                         GROUP_OFFSETS,
-                        AdminPermission.inDefault(Action.OPERATE, ResourceType.CONSUMER_GROUP),
+                        Action.OPERATE,
+                        ResourceType.CONSUMER_GROUP,
                         ResponseType.of(OffsetResetJson.class),
-                        groups,
-                        this::resetOffsets),
+                        namespaces,
+                        ConsumerGroupAdminCalls::resetOffsets),
                 TopicRouteFactory.route(
                         HttpMethod.DELETE,
                         GROUP,
-                        AdminPermission.inDefault(Action.OPERATE, ResourceType.CONSUMER_GROUP),
+                        Action.OPERATE,
+                        ResourceType.CONSUMER_GROUP,
                         ResponseType.of(NamedJson.class),
-                        groups,
-                        this::deleteGroup));
+                        namespaces,
+                        ConsumerGroupAdminCalls::deleteGroup));
     }
 
-    private static void groups(AdminRequest request, ConsumerGroupAdmin groups) {
+    private static void groups(AdminRequest request, TopicNamespace namespace) {
         Consumer<List<ConsumerGroupAdmin.Group>> response =
                 request.onLoop(
                         all ->
@@ -75,7 +80,7 @@ record ConsumerGroupAdminCalls(
                                         .respond(
                                                 request,
                                                 all.stream().map(ConsumerGroupJson::of).toList()));
-        respond(request, groups.list(), response);
+        respond(request, namespace.groups().admin().list(), response);
     }
 
     private static <T> void respond(
@@ -98,7 +103,7 @@ record ConsumerGroupAdminCalls(
                 });
     }
 
-    private static void showGroup(AdminRequest request, ConsumerGroupAdmin groups) {
+    private static void showGroup(AdminRequest request, TopicNamespace namespace) {
         Consumer<ConsumerGroupAdmin.Details> response =
                 request.onLoop(
                         details -> {
@@ -112,14 +117,15 @@ record ConsumerGroupAdminCalls(
                                 request.respond(200, ConsumerGroupDetailsJson.of(details));
                             }
                         });
-        respond(request, groups.describe(request.pathParam(0)), response);
+        respond(request, namespace.groups().admin().describe(request.pathParam(0)), response);
     }
 
-    private void resetOffsets(AdminRequest request, ConsumerGroupAdmin service) {
-        if (!acls.authorizeCommit(request, request.pathParam(0), request.pathParam(1))) {
+    private static void resetOffsets(AdminRequest request, TopicNamespace namespace) {
+        if (!new KafkaAclGuard(namespace.acls())
+                .authorizeCommit(request, request.pathParam(0), request.pathParam(1))) {
             return;
         }
-        TopicView topic = logs == null ? null : logs.topics().topic(request.pathParam(1));
+        TopicView topic = namespace.store().topics().topic(request.pathParam(1));
         if (topic == null) {
             request.respondError(
                     404, "no-topic", "topic not found: '" + request.pathParam(1) + "'", "");
@@ -134,9 +140,40 @@ record ConsumerGroupAdminCalls(
                     Consumer<ConsumerGroupAdmin.ResetOutcome> response =
                             request.onLoop(
                                     outcome -> onOffsetsReset(request, topic, outcome, dryRun));
-                    service.resetOffsets(request.pathParam(0), topic, to, dryRun)
-                            .thenAccept(response);
+                    String group = request.pathParam(0);
+                    withinQuota(
+                            request,
+                            namespace,
+                            group,
+                            () ->
+                                    namespace
+                                            .groups()
+                                            .admin()
+                                            .resetOffsets(group, topic, to, dryRun)
+                                            .thenAccept(response));
                 });
+    }
+
+    /// Runs an action that creates the group if it is missing, unless that would exceed the quota.
+    private static void withinQuota(
+            AdminRequest request, TopicNamespace namespace, String group, Runnable action) {
+        Consumer<GroupAdmission> next =
+                request.onLoop(
+                        admission -> {
+                            if (admission instanceof GroupAdmission.Admitted) {
+                                action.run();
+                            } else if (admission
+                                    instanceof GroupAdmission.OverQuota(String message)) {
+                                request.respondError(409, "QUOTA_EXCEEDED", message, "");
+                            } else {
+                                request.respondError(
+                                        503,
+                                        "UNAVAILABLE",
+                                        ConsumerGroupAdmin.UNAVAILABLE,
+                                        "a retry of the same request");
+                            }
+                        });
+        respond(request, namespace.groupQuota().admit(group), next);
     }
 
     private static ConsumerGroupAdmin.ResetTarget parseTarget(String to)
@@ -169,7 +206,8 @@ record ConsumerGroupAdminCalls(
             AdminAuditLog.log(
                     request.principal(),
                     "offset reset of group %s for topic %s"
-                            .formatted(request.pathParam(0), topic.name()),
+                                    .formatted(request.pathParam(0), topic.name())
+                            + TopicRouteFactory.inNamespace(topic.namespace()),
                     outcome instanceof ConsumerGroupAdmin.ResetOutcome.Done ? "done" : "failed");
         }
         switch (outcome) {
@@ -184,20 +222,22 @@ record ConsumerGroupAdminCalls(
         }
     }
 
-    private void deleteGroup(AdminRequest request, ConsumerGroupAdmin service) {
+    private static void deleteGroup(AdminRequest request, TopicNamespace namespace) {
         String name = request.pathParam(0);
-        if (!acls.authorizeGroupDeletion(request, name)) {
+        if (!new KafkaAclGuard(namespace.acls()).authorizeGroupDeletion(request, name)) {
             return;
         }
         Consumer<DeleteOutcome> response =
                 request.onLoop(outcome -> onGroupDeleted(request, name, outcome));
         respond(
                 request,
-                service.delete(name),
+                namespace.groups().admin().delete(name),
                 outcome -> {
                     AdminAuditLog.log(
                             request.principal(),
-                            "deletion of group " + name,
+                            "deletion of group "
+                                    + name
+                                    + TopicRouteFactory.inNamespace(namespace.name()),
                             outcome instanceof DeleteOutcome.Deleted ? "done" : outcome);
                     response.accept(outcome);
                 });

@@ -5,15 +5,13 @@ import io.mainstay.head.web.RemoteAddresses;
 import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.KafkaAcl;
 
-import org.jspecify.annotations.Nullable;
-
 import java.net.InetSocketAddress;
 
 /// Applies Kafka ACLs to the admin API callers that are subject to them. Each method responds with
 /// 403 and returns false if the ACLs deny the operation.
 ///
-/// @param store `null` if this node serves no topics
-record KafkaAclGuard(@Nullable AclStore store) {
+/// @param store the ACLs of the request's namespace
+record KafkaAclGuard(AclStore store) {
 
     /// @param operation an operation code of [KafkaAcl]
     /// @param verb the operation in the error message
@@ -35,8 +33,7 @@ record KafkaAclGuard(@Nullable AclStore store) {
             AdminRequest request, byte operation, byte type, String name, String description) {
         String user = "User:" + request.principal().name();
         if (!request.isSubjectToAcls()
-                || (store != null
-                        && store.current().isAllowed(user, host(request), operation, type, name))) {
+                || store.current().isAllowed(user, host(request), operation, type, name)) {
             return true;
         }
         request.denyByAcl(description + " '" + name + "'");

@@ -3,7 +3,6 @@ package io.mainstay.head.http.topics;
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.ResourceType;
 import io.mainstay.head.http.router.AdminAuditLog;
-import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
@@ -17,6 +16,8 @@ import io.mainstay.topics.api.TopicChangeOutcome;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
+import io.mainstay.topics.namespace.TopicNamespace;
+import io.mainstay.topics.namespace.TopicNamespaces;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -28,54 +29,61 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /// Manages topics under `/api/v1/messaging/topics`.
-///
-/// @param logs `null` if this node serves no topics
-record TopicAdminCalls(@Nullable TopicStore logs, KafkaAclGuard acls) {
+final class TopicAdminCalls {
 
     private static final String TOPICS = "/api/v1/messaging/topics";
     private static final String TOPIC = TOPICS + "/{topic}";
     private static final String RECORDS = TOPIC + "/partitions/{partition}/records";
 
-    List<AdminRoute> routes() {
+    private TopicAdminCalls() {}
+
+    /// @param namespaces `null` if this node serves no topics
+    static List<AdminRoute> routes(@Nullable TopicNamespaces namespaces) {
         return List.of(
                 TopicRouteFactory.route(
                         HttpMethod.GET,
                         TOPICS,
-                        AdminPermission.inDefault(Action.MONITOR, ResourceType.TOPIC),
+                        Action.MONITOR,
+                        ResourceType.TOPIC,
                         ResponseType.pageOf(TopicJson.class),
-                        logs,
+                        namespaces,
                         TopicAdminCalls::listTopics),
                 TopicRouteFactory.route(
                         HttpMethod.GET,
                         TOPIC,
-                        AdminPermission.inDefault(Action.MONITOR, ResourceType.TOPIC),
+                        Action.MONITOR,
+                        ResourceType.TOPIC,
                         ResponseType.of(TopicDetailsJson.class),
-                        logs,
+                        namespaces,
                         TopicAdminCalls::showTopic),
                 TopicRouteFactory.route(
                         HttpMethod.PUT,
                         TOPIC,
-                        AdminPermission.inDefault(Action.OPERATE, ResourceType.TOPIC),
+                        Action.OPERATE,
+                        ResourceType.TOPIC,
                         ResponseType.of(NamedJson.class),
-                        logs,
-                        this::put),
+                        namespaces,
+                        TopicAdminCalls::put),
                 TopicRouteFactory.route(
                         HttpMethod.DELETE,
                         TOPIC,
-                        AdminPermission.inDefault(Action.OPERATE, ResourceType.TOPIC),
+                        Action.OPERATE,
+                        ResourceType.TOPIC,
                         ResponseType.of(NamedJson.class),
-                        logs,
-                        this::delete),
+                        namespaces,
+                        TopicAdminCalls::delete),
                 TopicRouteFactory.route(
                         HttpMethod.GET,
                         RECORDS,
-                        AdminPermission.inDefault(Action.OPERATE, ResourceType.TOPIC),
+                        Action.OPERATE,
+                        ResourceType.TOPIC,
                         ResponseType.of(TopicRecordsJson.class),
-                        logs,
-                        this::browse));
+                        namespaces,
+                        TopicAdminCalls::browse));
     }
 
-    private static void listTopics(AdminRequest request, TopicStore logs) {
+    private static void listTopics(AdminRequest request, TopicNamespace namespace) {
+        TopicStore logs = namespace.store();
         List<TopicJson> items = new ArrayList<>();
         for (TopicView topic : logs.topics().all()) {
             long records = 0;
@@ -99,7 +107,8 @@ record TopicAdminCalls(@Nullable TopicStore logs, KafkaAclGuard acls) {
         return topic;
     }
 
-    private static void showTopic(AdminRequest request, TopicStore logs) {
+    private static void showTopic(AdminRequest request, TopicNamespace namespace) {
+        TopicStore logs = namespace.store();
         TopicView topic = findTopic(request, logs);
         if (topic == null) {
             return;
@@ -123,7 +132,8 @@ record TopicAdminCalls(@Nullable TopicStore logs, KafkaAclGuard acls) {
     }
 
     /// Creates the topic or, if it exists, adds partitions and applies the given settings.
-    private void put(AdminRequest request, TopicStore logs) {
+    private static void put(AdminRequest request, TopicNamespace namespace) {
+        TopicStore logs = namespace.store();
         request.readBody(
                 TopicRouteFactory.BODY_BYTES,
                 body -> {
@@ -132,29 +142,35 @@ record TopicAdminCalls(@Nullable TopicStore logs, KafkaAclGuard acls) {
                     body.rejectUnknownFields();
                     String name = request.pathParam(0);
                     TopicView existing = logs.topics().topic(name);
-                    if (!authorizePut(request, existing, partitions, settings)) {
+                    if (!authorizePut(
+                            request,
+                            new KafkaAclGuard(namespace.acls()),
+                            existing,
+                            partitions,
+                            settings)) {
                         return;
                     }
                     if (existing == null) {
                         int partitionCount = Math.max(1, partitions);
                         change(
                                 request,
-                                logs,
+                                namespace,
                                 new TopicChange.Create(name, partitionCount, settings));
                     } else if (partitions != 0 && partitions != existing.partitions()) {
                         change(
                                 request,
-                                logs,
+                                namespace,
                                 new TopicChange.Grow(name, partitions),
-                                () -> configure(request, logs, name, settings));
+                                () -> configure(request, namespace, name, settings));
                     } else {
-                        configure(request, logs, name, settings);
+                        configure(request, namespace, name, settings);
                     }
                 });
     }
 
-    private boolean authorizePut(
+    private static boolean authorizePut(
             AdminRequest request,
+            KafkaAclGuard acls,
             @Nullable TopicView existing,
             int partitions,
             Map<String, String> settings) {
@@ -170,30 +186,44 @@ record TopicAdminCalls(@Nullable TopicStore logs, KafkaAclGuard acls) {
                 || acls.authorizeTopic(request, KafkaAcl.ALTER_CONFIGS, "configure", name);
     }
 
-    private void browse(AdminRequest request, TopicStore logs) throws BadRequestException {
-        if (acls.authorizeTopic(request, KafkaAcl.READ, "read", request.pathParam(0))) {
-            TopicRecordCalls.browse(request, logs);
+    private static void browse(AdminRequest request, TopicNamespace namespace)
+            throws BadRequestException {
+        if (new KafkaAclGuard(namespace.acls())
+                .authorizeTopic(request, KafkaAcl.READ, "read", request.pathParam(0))) {
+            TopicRecordCalls.browse(request, namespace.store());
         }
     }
 
     private static void configure(
-            AdminRequest request, TopicStore logs, String name, Map<String, String> settings) {
-        change(request, logs, new TopicChange.Configure(name, new TreeMap<>(settings)));
+            AdminRequest request,
+            TopicNamespace namespace,
+            String name,
+            Map<String, String> settings) {
+        change(request, namespace, new TopicChange.Configure(name, new TreeMap<>(settings)));
     }
 
-    private void delete(AdminRequest request, TopicStore logs) {
-        if (acls.authorizeTopic(request, KafkaAcl.DELETE, "delete", request.pathParam(0))
+    private static void delete(AdminRequest request, TopicNamespace namespace) {
+        TopicStore logs = namespace.store();
+        if (new KafkaAclGuard(namespace.acls())
+                        .authorizeTopic(request, KafkaAcl.DELETE, "delete", request.pathParam(0))
                 && findTopic(request, logs) != null) {
-            change(request, logs, new TopicChange.Delete(request.pathParam(0)));
+            change(request, namespace, new TopicChange.Delete(request.pathParam(0)));
         }
     }
 
-    private static void change(AdminRequest request, TopicStore logs, TopicChange change) {
-        change(request, logs, change, () -> request.respond(200, new NamedJson(change.name())));
+    private static void change(AdminRequest request, TopicNamespace namespace, TopicChange change) {
+        change(
+                request,
+                namespace,
+                change,
+                () -> request.respond(200, new NamedJson(change.name())));
     }
 
     private static void change(
-            AdminRequest request, TopicStore logs, TopicChange change, Runnable onSuccess) {
+            AdminRequest request,
+            TopicNamespace namespace,
+            TopicChange change,
+            Runnable onSuccess) {
         Consumer<TopicChangeOutcome> response =
                 request.onLoop(
                         outcome -> {
@@ -210,12 +240,14 @@ record TopicAdminCalls(@Nullable TopicStore logs, KafkaAclGuard acls) {
                                                 "a retry of the same request");
                             }
                         });
-        logs.change(change)
+        namespace
+                .store()
+                .change(change)
                 .thenAccept(
                         outcome -> {
                             AdminAuditLog.log(
                                     request.principal(),
-                                    change.toString(),
+                                    change + TopicRouteFactory.inNamespace(namespace.name()),
                                     outcome instanceof TopicChangeOutcome.Done ? "done" : "failed");
                             response.accept(outcome);
                         });
@@ -223,7 +255,7 @@ record TopicAdminCalls(@Nullable TopicStore logs, KafkaAclGuard acls) {
 
     private static int status(TopicChangeOutcome.Reason reason) {
         return switch (reason) {
-            case EXISTS -> 409;
+            case EXISTS, QUOTA_EXCEEDED -> 409;
             case NOT_FOUND -> 404;
             case BAD_NAME, BAD_PARTITIONS, BAD_SETTING -> 400;
             case UNAVAILABLE -> 503;

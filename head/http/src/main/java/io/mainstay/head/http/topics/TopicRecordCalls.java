@@ -61,7 +61,11 @@ final class TopicRecordCalls {
                         count,
                         request.query("bodyBytes", DEFAULT_BODY_BYTES, MAX_BODY_BYTES));
         AdminAuditLog.log(
-                request.principal(), "browsing records of topic " + topic.name(), "started");
+                request.principal(),
+                "browsing records of topic "
+                        + topic.name()
+                        + TopicRouteFactory.inNamespace(topic.namespace()),
+                "started");
         Consumer<RecordSearch.Result> response = request.onLoop(result -> respond(request, result));
         logs.search(search).thenAccept(response);
     }

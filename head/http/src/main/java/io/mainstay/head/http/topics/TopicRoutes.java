@@ -2,9 +2,7 @@ package io.mainstay.head.http.topics;
 
 import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminRoute;
-import io.mainstay.topics.api.AclStore;
-import io.mainstay.topics.api.ConsumerGroupAdmin;
-import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.namespace.TopicNamespaces;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -15,13 +13,9 @@ public final class TopicRoutes {
     private TopicRoutes() {}
 
     public static List<AdminRoute> of(AdminContext context) {
-        TopicStore topics = context.find(TopicStore.class);
-        KafkaAclGuard acls = new KafkaAclGuard(context.find(AclStore.class));
-        List<AdminRoute> routes = new ArrayList<>();
-        routes.addAll(new TopicAdminCalls(topics, acls).routes());
-        routes.addAll(
-                new ConsumerGroupAdminCalls(topics, context.find(ConsumerGroupAdmin.class), acls)
-                        .routes());
+        TopicNamespaces namespaces = context.find(TopicNamespaces.class);
+        List<AdminRoute> routes = new ArrayList<>(TopicAdminCalls.routes(namespaces));
+        routes.addAll(ConsumerGroupAdminCalls.routes(namespaces));
         return routes;
     }
 }

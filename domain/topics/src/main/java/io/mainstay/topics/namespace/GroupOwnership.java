@@ -1,0 +1,134 @@
+package io.mainstay.topics.namespace;
+
+import io.mainstay.topics.api.ConsumerGroupAdmin;
+import io.mainstay.topics.api.GroupOwnerStore;
+import io.mainstay.topics.api.GroupSettingStore;
+import io.mainstay.topics.api.SettingsOutcome;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/// Keeps users whose role cannot write out of other users' groups, in one namespace. Thread-safe.
+///
+/// ```
+/// no owner ──claim, while the group has no members or offsets──▶ owned
+/// owned ──release, when a user whose role can write consumes in it──▶ no owner
+/// ```
+/// Until an upgrade from 0.2.0 is finalized, a claim also takes a group that is in use and has no
+/// owner. Such users thus keep the groups in which they were consuming.
+public final class GroupOwnership {
+
+    /// The groups that one user may own. Owners share [GroupSettingStore#MAX_GROUPS] with settings.
+    public static final int MAX_GROUPS_PER_USER = 100;
+
+    private static final GroupAdmission UNAVAILABLE = new GroupAdmission.Unavailable();
+
+    private final String namespace;
+    private final GroupOwnerStore owners;
+    private final ConsumerGroupAdmin groups;
+    private final BooleanSupplier isFinalized;
+
+    /// @param owners the owners of the groups of all namespaces
+    GroupOwnership(
+            String namespace,
+            GroupOwnerStore owners,
+            ConsumerGroupAdmin groups,
+            BooleanSupplier isFinalized) {
+        this.namespace = namespace;
+        this.owners = owners;
+        this.groups = groups;
+        this.isFinalized = isFinalized;
+    }
+
+    /// Returns `null` if the group has no owner.
+    public @Nullable String owner(String group) {
+        return owners.owner(StoredNames.of(namespace, group));
+    }
+
+    /// Removes the group's owner.
+    public CompletableFuture<SettingsOutcome> release(String group) {
+        return owners.changeOwner(StoredNames.of(namespace, group), null);
+    }
+
+    /// Makes a user the owner of a group, unless others use it.
+    public CompletableFuture<GroupAdmission> claim(String group, String user) {
+        // The owner is read last: a concurrent claim by the same user precedes its group's use.
+        return groups.describe(group)
+                .thenCompose(
+                        details ->
+                                owners.awaitCurrent()
+                                        .thenCompose(
+                                                current ->
+                                                        current
+                                                                ? decide(
+                                                                        group,
+                                                                        user,
+                                                                        details.isInUse())
+                                                                : completed(UNAVAILABLE)))
+                .exceptionally(_ -> UNAVAILABLE);
+    }
+
+    private CompletableFuture<GroupAdmission> decide(String group, String user, boolean isInUse) {
+        if (user.equals(owner(group))) {
+            return completed(GroupAdmission.ADMITTED);
+        }
+        if (isInUse && isFinalized.getAsBoolean()) {
+            return completed(
+                    new GroupAdmission.Denied(
+                            "Group '%s' belongs to other users; use another group id, or an ACL that allows User:%s to read the group"
+                                    .formatted(group, user)));
+        }
+        if (isInUse && owner(group) != null) {
+            // Several users share the group, as release 0.2.0 allowed. The first one keeps it.
+            return completed(GroupAdmission.ADMITTED);
+        }
+        return makeRoom(user)
+                .thenCompose(
+                        hasRoom ->
+                                hasRoom
+                                        ? owners.changeOwner(StoredNames.of(namespace, group), user)
+                                                .thenApply(GroupOwnership::admission)
+                                        : completed(
+                                                new GroupAdmission.OverQuota(
+                                                        "User '%s' already owns %d groups; reuse or delete one"
+                                                                .formatted(
+                                                                        user,
+                                                                        MAX_GROUPS_PER_USER))));
+    }
+
+    /// At the limit, releases the user's groups that have been deleted or have expired.
+    private CompletableFuture<Boolean> makeRoom(String user) {
+        List<String> owned = StoredNames.namesIn(namespace, owners.groupsOf(user));
+        if (owned.size() < MAX_GROUPS_PER_USER) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return groups.list()
+                .thenCompose(
+                        existing -> {
+                            Set<String> gone = new HashSet<>(owned);
+                            existing.forEach(group -> gone.remove(group.name()));
+                            return CompletableFuture.allOf(
+                                            gone.stream()
+                                                    .map(this::release)
+                                                    .toArray(CompletableFuture[]::new))
+                                    .thenApply(_ -> !gone.isEmpty());
+                        });
+    }
+
+    private static GroupAdmission admission(SettingsOutcome outcome) {
+        return switch (outcome) {
+            case SettingsOutcome.Done _ -> GroupAdmission.ADMITTED;
+            case SettingsOutcome.Invalid _ -> new GroupAdmission.OverQuota(outcome.message());
+            case SettingsOutcome.Unavailable _, SettingsOutcome.Unknown _ -> UNAVAILABLE;
+        };
+    }
+
+    private static CompletableFuture<GroupAdmission> completed(GroupAdmission admission) {
+        return CompletableFuture.completedFuture(admission);
+    }
+}

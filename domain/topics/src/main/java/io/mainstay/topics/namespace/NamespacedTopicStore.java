@@ -1,0 +1,207 @@
+package io.mainstay.topics.namespace;
+
+import io.mainstay.common.NamespaceName;
+import io.mainstay.common.QualifiedName;
+import io.mainstay.topics.api.AppendOutcome;
+import io.mainstay.topics.api.NamespaceLimits;
+import io.mainstay.topics.api.PartitionOffsets;
+import io.mainstay.topics.api.ReadOutcome;
+import io.mainstay.topics.api.RecordSearch;
+import io.mainstay.topics.api.ReplicationStatus;
+import io.mainstay.topics.api.TopicChange;
+import io.mainstay.topics.api.TopicChangeOutcome;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.TopicView;
+import io.mainstay.topics.api.TopicsView;
+import io.mainstay.topics.api.TransactionalWrite;
+import io.mainstay.topics.rules.TopicRules;
+
+import org.jspecify.annotations.Nullable;
+
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// The topics of one namespace. Operations on a [TopicView] need no translation, because a view
+/// can only come from [#topics].
+public final class NamespacedTopicStore implements TopicStore {
+
+    private final String namespace;
+    private final TopicStore cluster;
+    private final NamespaceLimits limits;
+    private final TopicQuota quota;
+
+    /// Create one for each namespace, because it counts the pending creations.
+    public NamespacedTopicStore(String namespace, TopicStore cluster, NamespaceLimits limits) {
+        this.namespace = namespace;
+        this.cluster = cluster;
+        this.limits = limits;
+        this.quota = new TopicQuota(namespace, limits, () -> cluster.topics().in(namespace));
+    }
+
+    @Override
+    public TopicsView topics() {
+        return cluster.topics().in(namespace);
+    }
+
+    @Override
+    public CompletableFuture<TopicChangeOutcome> change(TopicChange change) {
+        return submit(change, cluster::change);
+    }
+
+    @Override
+    public CompletableFuture<TopicChangeOutcome> dryRun(TopicChange change) {
+        return submit(change, cluster::dryRun);
+    }
+
+    private CompletableFuture<TopicChangeOutcome> submit(
+            TopicChange change,
+            Function<TopicChange, CompletableFuture<TopicChangeOutcome>> action) {
+        TopicChangeOutcome rejected = validate(change);
+        return rejected == null
+                ? quota.runWithin(change, () -> action.apply(qualify(change)))
+                : CompletableFuture.completedFuture(rejected);
+    }
+
+    private @Nullable TopicChangeOutcome validate(TopicChange change) {
+        if (QualifiedName.isReserved(change.name())) {
+            return TopicRules.validateName(change.name());
+        }
+        return change instanceof TopicChange.Create && !limits.exists(namespace)
+                ? new TopicChangeOutcome.Rejected(
+                        TopicChangeOutcome.Reason.NOT_FOUND,
+                        "Namespace '%s' does not exist".formatted(namespace))
+                : null;
+    }
+
+    private TopicChange qualify(TopicChange change) {
+        String stored = StoredNames.of(namespace, change.name());
+        return switch (change) {
+            case TopicChange.Create create ->
+                    new TopicChange.Create(stored, create.partitions(), create.settings());
+            case TopicChange.Delete _ -> new TopicChange.Delete(stored);
+            case TopicChange.Grow grow -> new TopicChange.Grow(stored, grow.partitions());
+            case TopicChange.Configure configure ->
+                    new TopicChange.Configure(stored, configure.settings());
+        };
+    }
+
+    private @Nullable TransactionalWrite qualify(@Nullable TransactionalWrite write) {
+        if (write == null) {
+            return null;
+        }
+        String stored = StoredNames.of(namespace, write.transactionalId());
+        return namespace.equals(NamespaceName.DEFAULT)
+                ? write
+                : new TransactionalWrite(stored, write.addsPartition());
+    }
+
+    @Override
+    public int nodeId() {
+        return cluster.nodeId();
+    }
+
+    @Override
+    public @Nullable Leadership leadership(TopicView topic, int partition) {
+        return cluster.leadership(topic, partition);
+    }
+
+    @Override
+    public ReplicationStatus replication() {
+        return cluster.replication();
+    }
+
+    @Override
+    public SortedMap<Integer, String> remoteEndpoints(String head) {
+        return cluster.remoteEndpoints(head);
+    }
+
+    @Override
+    public @Nullable PartitionOffsets leaderOffsets(TopicView topic, int partition) {
+        return cluster.leaderOffsets(topic, partition);
+    }
+
+    @Override
+    public @Nullable PartitionOffsets localOffsets(TopicView topic, int partition) {
+        return cluster.localOffsets(topic, partition);
+    }
+
+    @Override
+    public void catchUp(TopicView topic, int partition, Runnable done) {
+        cluster.catchUp(topic, partition, done);
+    }
+
+    @Override
+    public void append(
+            TopicView topic,
+            int partition,
+            ByteBuffer batch,
+            @Nullable TransactionalWrite transaction,
+            boolean minInSync,
+            Consumer<AppendOutcome> done) {
+        cluster.append(topic, partition, batch, qualify(transaction), minInSync, done);
+    }
+
+    @Override
+    public void appendOrForward(
+            TopicView topic, int partition, ByteBuffer batch, Consumer<AppendOutcome> done) {
+        cluster.appendOrForward(topic, partition, batch, done);
+    }
+
+    @Override
+    public void read(ReadRequest read, Consumer<ReadOutcome> done) {
+        cluster.read(read, done);
+    }
+
+    @Override
+    public void readLocal(ReadRequest read, Consumer<ReadOutcome> done) {
+        cluster.readLocal(read, done);
+    }
+
+    @Override
+    public CompletableFuture<Optional<TimedOffset>> offsetForTime(
+            TopicView topic, int partition, long timeMs) {
+        return cluster.offsetForTime(topic, partition, timeMs);
+    }
+
+    @Override
+    public CompletableFuture<Optional<TimedOffset>> offsetOfMaxTimestamp(
+            TopicView topic, int partition) {
+        return cluster.offsetOfMaxTimestamp(topic, partition);
+    }
+
+    @Override
+    public long batchTimestamp(TopicView topic, int partition, long offset) {
+        return cluster.batchTimestamp(topic, partition, offset);
+    }
+
+    @Override
+    public CompletableFuture<RecordSearch.Result> search(RecordSearch search) {
+        return cluster.search(search);
+    }
+
+    @Override
+    public void truncate(
+            TopicView topic, int partition, long before, Consumer<AppendOutcome> done) {
+        cluster.truncate(topic, partition, before, done);
+    }
+
+    @Override
+    public @Nullable EpochEnd endOfEpoch(TopicView topic, int partition, int epoch) {
+        return cluster.endOfEpoch(topic, partition, epoch);
+    }
+
+    @Override
+    public int epochAt(TopicView topic, int partition, long offset) {
+        return cluster.epochAt(topic, partition, offset);
+    }
+
+    @Override
+    public AutoCloseable watch(Collection<Long> partitions, Runnable onChange) {
+        return cluster.watch(partitions, onChange);
+    }
+}

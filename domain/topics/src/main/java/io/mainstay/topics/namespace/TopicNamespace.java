@@ -1,0 +1,33 @@
+package io.mainstay.topics.namespace;
+
+import io.mainstay.common.QualifiedName;
+import io.mainstay.topics.api.AclStore;
+import io.mainstay.topics.api.GroupSettingStore;
+import io.mainstay.topics.api.ProducerTransactions;
+import io.mainstay.topics.api.ShareGroupDelivery;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.TopicView;
+import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
+
+import java.util.List;
+
+/// The services of one namespace. They take and return plain names, and fail for a
+/// [reserved][QualifiedName#isReserved] group name or transactional id. Thread-safe.
+public record TopicNamespace(
+        String name,
+        TopicStore store,
+        AclStore acls,
+        ProducerTransactions transactions,
+        ConsumerGroupCoordinator groups,
+        GroupSettingStore groupSettings,
+        ShareGroupDelivery shares,
+        GroupQuota groupQuota,
+        GroupOwnership groupOwnership) {
+
+    /// Returns the topics that clients have created, which count towards the quotas.
+    public List<TopicView> clientTopics() {
+        return store.topics().all().stream()
+                .filter(topic -> !TopicQuota.isInternal(topic.name()))
+                .toList();
+    }
+}

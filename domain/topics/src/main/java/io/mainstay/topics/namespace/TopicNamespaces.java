@@ -1,0 +1,78 @@
+package io.mainstay.topics.namespace;
+
+import io.mainstay.platform.Clock;
+import io.mainstay.topics.api.AclStore;
+import io.mainstay.topics.api.GroupOwnerStore;
+import io.mainstay.topics.api.GroupSettingStore;
+import io.mainstay.topics.api.NamespaceLimits;
+import io.mainstay.topics.api.ProducerTransactions;
+import io.mainstay.topics.api.ShareGroupDelivery;
+import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
+import io.mainstay.topics.coordinator.ConsumerGroupCoordinators;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/// The entry to the topics domain for heads. Thread-safe.
+public final class TopicNamespaces {
+
+    private final Map<String, TopicNamespace> byName = new ConcurrentHashMap<>();
+    private final ClusterServices cluster;
+    private final Function<String, TopicStore> stores;
+    private final NamespaceLimits limits;
+    private final Clock clock;
+
+    /// The services that cover all namespaces, and use qualified names.
+    public record ClusterServices(
+            TopicStore topics,
+            AclStore acls,
+            ProducerTransactions transactions,
+            ConsumerGroupCoordinators groups,
+            GroupSettingStore groupSettings,
+            GroupOwnerStore groupOwners,
+            ShareGroupDelivery shares) {}
+
+    /// @param stores returns the [NamespacedTopicStore] of a namespace
+    public TopicNamespaces(
+            ClusterServices cluster,
+            Function<String, TopicStore> stores,
+            NamespaceLimits limits,
+            Clock clock) {
+        this.cluster = cluster;
+        this.stores = stores;
+        this.limits = limits;
+        this.clock = clock;
+    }
+
+    /// Returns the services of a namespace. They are kept until the node stops, so the caller must
+    /// not pass a name that a client chose without checking that it exists.
+    public TopicNamespace in(String namespace) {
+        TopicNamespace known = byName.get(namespace);
+        return known == null ? byName.computeIfAbsent(namespace, this::create) : known;
+    }
+
+    /// Returns the number of topics in all namespaces, including the internal ones.
+    public int topicCount() {
+        return cluster.topics.topics().all().size();
+    }
+
+    private TopicNamespace create(String namespace) {
+        ConsumerGroupCoordinator groups = cluster.groups.in(namespace);
+        return new TopicNamespace(
+                namespace,
+                stores.apply(namespace),
+                new NamespacedAclStore(namespace, cluster.acls),
+                new NamespacedTransactions(namespace, cluster.transactions),
+                groups,
+                new NamespacedGroupSettings(namespace, cluster.groupSettings),
+                new NamespacedShareDelivery(namespace, cluster.shares),
+                new GroupQuota(namespace, limits, groups.admin(), clock),
+                new GroupOwnership(
+                        namespace,
+                        cluster.groupOwners,
+                        groups.admin(),
+                        cluster.transactions::supportsEpochBump));
+    }
+}

@@ -1,0 +1,145 @@
+package io.mainstay.head.kafka;
+
+import io.mainstay.common.QualifiedName;
+
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.RequestContext;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/// Gives Kafka's parsers the bytes of one request, and stops them before they fill the heap.
+///
+/// An element of one byte on the wire takes about a hundred on the heap, and more in the response.
+/// Kafka's parsers limit each array, but not the sum of nested ones. Records are not copied, so they
+/// do not count.
+final class BoundedRequestReader extends ByteBufferAccessor {
+
+    /// The heap for each allowed element. A 256 MiB heap allows about 100,000.
+    private static final int HEAP_BYTES_PER_ELEMENT = 2_560;
+
+    /// The fraction (1/n) of the heap for the strings and byte arrays of a request.
+    private static final int COPY_HEAP_DIVISOR = 16;
+
+    /// The weight of an element whose response has all the settings of a topic.
+    private static final int ELEMENTS_PER_CONFIG_RESOURCE = 20;
+
+    private final long maxElements;
+    private final long maxCopiedBytes;
+    private long elements;
+    private long copiedBytes;
+    private int lastInt;
+    private boolean hasReservedString;
+
+    BoundedRequestReader(ByteBuffer bytes, long heapBytes) {
+        super(bytes);
+        this.maxElements = heapBytes / HEAP_BYTES_PER_ELEMENT;
+        this.maxCopiedBytes = heapBytes / COPY_HEAP_DIVISOR;
+    }
+
+    /// Parses the body of a request.
+    ///
+    /// @throws IOException if it is malformed or exceeds a limit
+    AbstractRequest parse(RequestContext context) throws IOException {
+        RequestHeader header = context.header;
+        if (header.apiKey() == ApiKeys.API_VERSIONS && !header.isApiVersionSupported()) {
+            // Its body is not read.
+            return context.parseRequest(buffer()).request;
+        }
+        try {
+            AbstractRequest request =
+                    AbstractRequest.parseRequest(header.apiKey(), header.apiVersion(), this)
+                            .request;
+            if (request.data() instanceof DescribeConfigsRequestData describe) {
+                addElements((long) describe.resources().size() * ELEMENTS_PER_CONFIG_RESOURCE);
+            } else if (request.data() instanceof CreateTopicsRequestData create) {
+                addElements((long) create.topics().size() * ELEMENTS_PER_CONFIG_RESOURCE);
+            }
+            return request;
+        } catch (RuntimeException e) {
+            // Kafka's parsers throw arbitrary exceptions for malformed requests.
+            throw new IOException(
+                    "cannot read its %s request, version %d: %s"
+                            .formatted(
+                                    header.apiKey().name,
+                                    header.apiVersion(),
+                                    e.getMessage() == null ? e : e.getMessage()),
+                    e);
+        }
+    }
+
+    /// Whether any string, and so possibly a name, is [reserved][QualifiedName#isReserved].
+    boolean hasReservedString() {
+        return hasReservedString;
+    }
+
+    @Override
+    public int readInt() {
+        lastInt = super.readInt();
+        return lastInt;
+    }
+
+    @Override
+    public int readUnsignedVarint() {
+        int value = super.readUnsignedVarint();
+        // The length of a compact array is stored plus one.
+        lastInt = value - 1;
+        return value;
+    }
+
+    /// The generated parsers call this exactly when they have read the length of an array, before
+    /// they allocate it. `BoundedRequestReaderTest` fails if a release of Kafka changes that.
+    @Override
+    public int remaining() {
+        int remaining = super.remaining();
+        addElements(Math.clamp(lastInt, 0, remaining));
+        lastInt = 0;
+        return remaining;
+    }
+
+    /// Adds the one that [#readUnsignedVarint] subtracted from the number of tagged fields.
+    @Override
+    public List<RawTaggedField> readUnknownTaggedField(
+            @Nullable List<RawTaggedField> unknowns, int tag, int size) {
+        if (unknowns == null) {
+            addElements(1);
+        }
+        return super.readUnknownTaggedField(unknowns, tag, size);
+    }
+
+    @Override
+    public byte[] readArray(int size) {
+        copiedBytes += Math.max(0, size);
+        if (copiedBytes > maxCopiedBytes) {
+            throw new InvalidRequestException(
+                    "it has more than %d bytes apart from records; send smaller requests, or give the node a larger heap"
+                            .formatted(maxCopiedBytes));
+        }
+        return super.readArray(size);
+    }
+
+    @Override
+    public String readString(int length) {
+        String string = super.readString(length);
+        hasReservedString |= QualifiedName.isReserved(string);
+        return string;
+    }
+
+    private void addElements(long count) {
+        elements += count;
+        if (elements > maxElements) {
+            throw new InvalidRequestException(
+                    "it has more than %d elements; send smaller requests, or give the node a larger heap"
+                            .formatted(maxElements));
+        }
+    }
+}
