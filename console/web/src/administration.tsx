@@ -2,7 +2,6 @@ import { Account } from "./account";
 import { link, linkBack } from "./hash-router";
 import { Definitions } from "./definitions";
 import { live, useLive } from "./live";
-import { DEFAULT_VHOST } from "./paging";
 import { Policies } from "./policies";
 import { User, Users } from "./users";
 import { VirtualHosts } from "./vhosts";
@@ -40,7 +39,7 @@ export function Administration({ names }: { names: string[] }) {
         ))}
       </nav>
       {tab === "vhosts" && <VirtualHosts />}
-      {tab === "policies" && <Policies key={name} vhost={name || DEFAULT_VHOST} />}
+      {tab === "policies" && <Policies key={name} vhost={name || live.defaultVhost} />}
       {tab === "users" && (name ? <User key={name} name={name} /> : <Users />)}
       {tab === "definitions" && <Definitions />}
       {tab === "account" && <Account />}

@@ -6,9 +6,9 @@ import { Coordination } from "./coordination";
 import { Exchange, Exchanges } from "./exchanges";
 import { live, useLive } from "./live";
 import { ConnectionLost } from "./banners";
+import { NamespaceScope } from "./namespace-scope";
 import { Nodes } from "./nodes";
 import { Overview } from "./overview";
-import { DEFAULT_VHOST } from "./paging";
 import { Queue } from "./queue";
 import { Queues } from "./queues";
 import { Registry } from "./registry";
@@ -36,6 +36,8 @@ type Name = keyof typeof TITLES;
 
 const MESSAGING_PAGES: Name[] = ["queues", "exchanges", "topics", "connections", "admin"];
 
+const NAMESPACED_PAGES: Name[] = ["topics", "coordination", "routes", "transactions"];
+
 function isPage(name: string | undefined): name is Name {
   return name !== undefined && Object.hasOwn(TITLES, name);
 }
@@ -56,6 +58,10 @@ export function App() {
           <SignIn />
         ) : overview === null ? (
           connection === "connecting" && <p class="faint">Connecting…</p>
+        ) : NAMESPACED_PAGES.includes(page) ? (
+          <NamespaceScope page={page}>
+            <Content page={page} names={path.slice(1)} />
+          </NamespaceScope>
         ) : (
           <Content page={page} names={path.slice(1)} />
         )}
@@ -67,7 +73,7 @@ export function App() {
 /** @param names the URL's path segments after the page */
 function Content({ page, names }: { page: Name; names: string[] }) {
   const [first, second] = names;
-  const vhost = first || DEFAULT_VHOST;
+  const vhost = first || live.defaultVhost;
   switch (page) {
     case "overview":
       return <Overview />;

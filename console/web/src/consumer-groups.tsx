@@ -96,7 +96,7 @@ export function Group({ name }: { name: string }) {
         <h1>
           <Text value={name} />
         </h1>
-        {group !== null && !notFound && group.positions.length > 0 && live.canWriteDefault && (
+        {group !== null && !notFound && group.positions.length > 0 && live.canWrite && (
           <button type="button" onClick={() => setOpenDialog(true)}>
             Reset offsets…
           </button>

@@ -110,7 +110,14 @@ export class Live {
   /** The namespace to show if the URL names none. */
   get home(): string {
     const bound = this.session?.namespaces ?? [];
-    return bound.length === 0 || bound.includes("default") ? "default" : bound[0]!;
+    const home = this.session?.home ?? "default";
+    return bound.length === 0 || bound.includes(home) ? home : bound[0]!;
+  }
+
+  /** The virtual host to show if the URL names none. A team's has the name of its namespace. */
+  get defaultVhost(): string {
+    const session = this.session;
+    return session !== null && session.namespaces.length > 0 && session.home !== "default" ? session.home : "/";
   }
 
   get isAdmin(): boolean {
@@ -123,11 +130,6 @@ export class Live {
    */
   get canWrite(): boolean {
     return this.session?.role === "ADMIN" || this.session?.role === "OPERATOR";
-  }
-
-  /** Whether the user may change topics and transactions, which are in the namespace `default`. */
-  get canWriteDefault(): boolean {
-    return this.canWrite && this.home === "default";
   }
 
   /** Whether messaging requires authentication and no user is signed in. */

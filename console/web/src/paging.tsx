@@ -118,7 +118,7 @@ export function Pager({ page, goToPage }: { page: Page<unknown>; goToPage: (page
 /** The virtual host selector, shown only if there are several. */
 export function VhostSelector({ page, vhost }: { page: string[]; vhost: string }) {
   const { value } = usePolled("vhosts", api.vhosts, 0, VHOST_POLL_INTERVAL_MS);
-  if (value === null || value.length < 2) {
+  if (value === null || value.every((each) => each.name === vhost)) {
     return null;
   }
   const [first = "", ...others] = page;
@@ -126,6 +126,7 @@ export function VhostSelector({ page, vhost }: { page: string[]; vhost: string }
     <label class="vhost">
       Virtual host{" "}
       <select value={vhost} onChange={(event) => (location.hash = link(first, ...others, event.currentTarget.value))}>
+        {!value.some((each) => each.name === vhost) && <option value={vhost}>{plainText(vhost)}</option>}
         {value.map((each) => (
           <option key={each.name} value={each.name}>
             {plainText(each.name)}

@@ -184,6 +184,11 @@ function Row({ route, recent }: { route: Route; recent: Recent | undefined }) {
         <a data-row class="row" href={linkWithParams({ find: route.id }, "routes")}>
           <Text value={route.id} />
         </a>
+        {route.namespace !== "default" && (
+          <span class="tag">
+            in <Text value={route.namespace} />
+          </span>
+        )}
         {route.predicates.map((each) => (
           <span key={each} class="tag">
             <Text value={each} />

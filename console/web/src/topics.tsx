@@ -68,7 +68,7 @@ function List() {
       <div class="title">
         <p>{pluralize(own.length, "topic")}</p>
         <Search label="Find a topic" value={list.part.name} onInput={list.find} />
-        {live.canWriteDefault && (
+        {live.canWrite && (
           <button type="button" onClick={() => setOpenDialog(true)}>
             New topic…
           </button>
@@ -178,7 +178,7 @@ function TopicPage({ name }: { name: string }) {
         <h1>
           <Text value={name} />
         </h1>
-        {topic !== null && !notFound && live.canWriteDefault && (
+        {topic !== null && !notFound && live.canWrite && (
           <div class="buttons">
             <button type="button" onClick={() => setOpenDialog("change")}>
               Edit…
@@ -200,7 +200,7 @@ function TopicPage({ name }: { name: string }) {
               <Plot title="Produced" hint="Records written by producers" history={written} value={(s) => s.perS} format={perSecond} minScale={1} />
             </div>
             <Partitions topic={topic} />
-            {live.canWriteDefault && <Records topic={topic} />}
+            {live.canWrite && <Records topic={topic} />}
             <h2>Settings</h2>
             <FieldTable fields={topic.settings} />
             {openDialog === "change" && <EditTopicDialog topic={topic} close={close} />}

@@ -207,12 +207,12 @@ function Actions({ of, changed }: { of: TransactionDetails; changed: () => void 
   return (
     <>
       <div class="buttons mending">
-        {live.canWriteDefault && of.heldUp && (
+        {live.canWrite && of.heldUp && (
           <button type="button" class="primary" onClick={() => void retry()}>
             Retry now
           </button>
         )}
-        {live.canWriteDefault && of.status !== "aborting" && of.mode !== "message" && of.mode !== "workflow" && (
+        {live.canWrite && of.status !== "aborting" && of.mode !== "message" && of.mode !== "workflow" && (
           <button type="button" class="danger" onClick={() => setOpenDialog(true)}>
             Roll back…
           </button>
@@ -282,7 +282,7 @@ function Calls({ of, changed }: { of: TransactionDetails; changed: () => void })
                   <span class={statusClass(each)}>{STATES[each.state]}</span>{" "}
                   {each.nextMs !== undefined && <span class="faint">retry in {ago(Math.max(0, each.nextMs - now))}</span>}
                   {each.endedMs !== undefined && <span class="faint">{dateTime(each.endedMs)}</span>}
-                  {live.canWriteDefault && (each.state === "paused" || each.state === "parked") && (
+                  {live.canWrite && (each.state === "paused" || each.state === "parked") && (
                     <button type="button" class="inline" onClick={() => setSkipped(each)}>
                       Skip…
                     </button>

@@ -51,6 +51,7 @@ export function Users() {
       role: isFirst ? "ADMIN" : textOf(fields, "role"),
       ...(password === "" ? {} : { password }),
       ...(textOf(fields, "namespaces") === "" ? {} : { namespaces: splitCommas(textOf(fields, "namespaces")) }),
+      ...(textOf(fields, "home") === "" ? {} : { home: textOf(fields, "home") }),
     });
     setChanges((n) => n + 1);
     if (created.first) {
@@ -83,6 +84,7 @@ export function Users() {
                 <th scope="col">User</th>
                 <th scope="col">Role</th>
                 <th scope="col">Namespaces</th>
+                <th scope="col">Home</th>
                 <th scope="col">Virtual hosts</th>
                 <th scope="col" class="number">Tokens</th>
               </tr>
@@ -97,6 +99,9 @@ export function Users() {
                   </th>
                   <td>{each.role.toLowerCase()}</td>
                   <td class="name">{each.namespaces.length === 0 ? <span class="faint">all</span> : <Text value={each.namespaces.join(", ")} />}</td>
+                  <td class="name" data-label="home">
+                    <Text value={each.home} />
+                  </td>
                   <td class="name">
                     <Text
                       value={
@@ -127,7 +132,8 @@ export function Users() {
             required={isFirst}
             {...(isFirst ? {} : { placeholder: "generated", note: "Leave empty to generate a password, which is shown once." })}
           />
-          {!isFirst && <Field label="Restrict to namespaces" name="namespaces" placeholder="all" note="Comma-separated registry namespaces." />}
+          {!isFirst && <Field label="Restrict to namespaces" name="namespaces" placeholder="all" note="Comma-separated." />}
+          {!isFirst && <Field label="Home namespace" name="home" placeholder="default" note="The namespace in which the user's clients work." />}
           {isFirst && <p class="faint">The first user is an admin. You will be signed in as this user.</p>}
         </Dialog>
       )}
@@ -185,7 +191,7 @@ export function User({ name }: { name: string }) {
               in <Text value={user.namespaces.join(", ")} />
             </>
           )}
-          , created {dateTime(user.createdMs)}
+          , home <Text value={user.home} />, created {dateTime(user.createdMs)}
         </p>
         <div class="buttons">
           <button type="button" onClick={() => setOpenDialog("change")}>
@@ -327,7 +333,12 @@ function UserDialog({ user, openDialog, without, onResult, close }: UserDialogPr
         close={close}
         run={async (fields) => {
           const role = textOf(fields, "role");
-          await api.changeUser(name, { role, ...(role === "ADMIN" ? {} : { namespaces: splitCommas(textOf(fields, "namespaces")) }) });
+          const home = textOf(fields, "home") || "default";
+          await api.changeUser(name, {
+            role,
+            ...(role === "ADMIN" ? {} : { namespaces: splitCommas(textOf(fields, "namespaces")) }),
+            ...(home === user.home ? {} : { home }),
+          });
           onResult("Role changed.");
         }}
       >
@@ -338,8 +349,9 @@ function UserDialog({ user, openDialog, without, onResult, close }: UserDialogPr
           name="namespaces"
           value={user.namespaces.join(", ")}
           placeholder="all"
-          note="Comma-separated registry namespaces. Admins have access to all."
+          note="Comma-separated. Admins have access to all."
         />
+        <Field label="Home namespace" name="home" value={user.home} note="The namespace in which the user's clients work. A change moves no data." />
       </Dialog>
     );
   }

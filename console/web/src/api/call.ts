@@ -33,9 +33,25 @@ const READ_TIMEOUT_MS = 5_000;
 /** Writes wait for the disk, and a move waits for it for each of its messages. */
 const WRITE_TIMEOUT_MS = 30_000;
 
+/** The paths of the resources that are in the selected namespace. The registry has its own selection. */
+const NAMESPACED = /^(messaging\/(topics|groups)|coordination|transactions|gateway\/routes)\b/;
+
+let selectedNamespace = "";
+
+/** @param namespace the namespace of later requests; empty for the user's home */
+export function selectNamespace(namespace: string) {
+  selectedNamespace = namespace;
+}
+
+function withNamespace(path: string): string {
+  return selectedNamespace !== "" && NAMESPACED.test(path)
+    ? `${path}${path.includes("?") ? "&" : "?"}namespace=${name(selectedNamespace)}`
+    : path;
+}
+
 /** @param body sent as JSON, or unchanged if it is a file */
 export async function call<T>(method: string, path: string, body?: unknown, extraHeaders?: Record<string, string>): Promise<T> {
-  const response = await fetch("api/v1/" + path, {
+  const response = await fetch("api/v1/" + withNamespace(path), {
     method,
     headers: {
       Accept: "application/json",

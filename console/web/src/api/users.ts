@@ -1,4 +1,4 @@
-/** Users and their tokens. */
+/** Users, their tokens, and the namespaces that can be their home. */
 import { type Fields, call, items, name, CREATE_ONLY } from "./call";
 import type * as schema from "./schema";
 
@@ -6,6 +6,7 @@ export type User = schema.User;
 
 export const usersApi = {
   users: () => items<User>("users"),
+  createdNamespaces: async () => (await items<schema.NamespaceQuotas>("namespaces")).map((each) => each.name),
   /** The response contains a generated password if the request had none. */
   addUser: (user: string, body: Fields) => call<schema.CreatedUser>("PUT", "users/" + name(user), body, CREATE_ONLY),
   changeUser: (user: string, body: Fields) => call<unknown>("PUT", "users/" + name(user), body),

@@ -10,6 +10,33 @@ import org.junit.jupiter.api.Test;
 abstract class ConsoleRoutesCases extends ConsoleCases {
 
     @Test
+    void selectedNamespaceAppliesToTheOtherPagesToo() throws Exception {
+        String api = node.httpUrl() + "/api/v1/";
+        String route = "{\"uri\":\"no://op\"}";
+        TestHttp.call("PUT", api + "namespaces/lab", "{}");
+        TestHttp.call("PUT", api + "gateway/routes/shared", route);
+        TestHttp.call("PUT", api + "gateway/routes/trial?namespace=lab", route);
+        try {
+            browser.click("Routes");
+            browser.awaitText(".list tbody tr", "shared");
+            browser.awaitText(".namespace option", "lab");
+            browser.choose(".namespace select", "lab");
+            browser.awaitText(".title p", "1 route,");
+            browser.awaitText(".list tbody tr", "trial");
+
+            browser.click("Transactions");
+            browser.awaitText("h1", "Transactions");
+            browser.awaitText(".namespace option:checked", "lab");
+            assertThat(browser.errors()).isEmpty();
+        } finally {
+            browser.navigate("about:blank");
+            TestHttp.call("DELETE", api + "gateway/routes/shared", "");
+            TestHttp.call("DELETE", api + "gateway/routes/trial", "");
+            TestHttp.call("DELETE", api + "namespaces/lab", "");
+        }
+    }
+
+    @Test
     void requestIsTestedOnTheRoutesPage() throws Exception {
         String routes = node.httpUrl() + "/api/v1/gateway/routes/";
         String route =

@@ -710,9 +710,6 @@ paths:
         "200":
           description: The change is durable.
           content: { application/json: { schema: { $ref: "#/components/schemas/Changed" } } }
-        "201":
-          description: Created. The change is durable.
-          content: { application/json: { schema: { $ref: "#/components/schemas/Changed" } } }
         "400": { $ref: "#/components/responses/BadRequest" }
         "401": { $ref: "#/components/responses/Credentials" }
         "403": { $ref: "#/components/responses/Forbidden" }

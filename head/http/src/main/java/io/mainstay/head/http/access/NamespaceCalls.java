@@ -137,8 +137,7 @@ final class NamespaceCalls {
                         quotas.put(parseKind(quota.getKey()), parseLimit(quota));
                     }
                     body.rejectUnknownFields();
-                    boolean exists = access.hasNamespace(name);
-                    if (exists && request.isCreateOnly()) {
+                    if (access.hasNamespace(name) && request.isCreateOnly()) {
                         UserChangeResponses.respondExists(
                                 request, "namespace " + name + " already exists");
                     } else {
@@ -148,7 +147,7 @@ final class NamespaceCalls {
                                 UserChangeResponses.responder(
                                         request,
                                         "namespace " + name + " with quotas " + quotas,
-                                        exists ? 200 : 201,
+                                        200,
                                         ChangedJson::new));
                     }
                 });

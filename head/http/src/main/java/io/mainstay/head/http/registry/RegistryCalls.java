@@ -152,6 +152,7 @@ final class RegistryCalls {
         Principal principal = request.principal();
         TreeSet<String> names = new TreeSet<>(registry.namespaces());
         names.add(InstanceKey.DEFAULT_NAMESPACE);
+        names.add(principal.home());
         names.addAll(principal.namespaces());
         List<NamespaceJson> items =
                 names.stream()
