@@ -6,9 +6,11 @@ package io.mainstay.common;
 public interface FencingTokenValidator {
 
     /// The validator of a node without locks. It rejects every token.
-    FencingTokenValidator NONE = (lock, token) -> false;
+    FencingTokenValidator NONE = (namespace, lock, token) -> false;
 
     /// Whether the lock is held with this token, as far as this node knows. Callable on any thread;
     /// never blocks.
-    boolean isHeld(String lock, long token);
+    ///
+    /// @param namespace the home of the writer
+    boolean isHeld(String namespace, String lock, long token);
 }

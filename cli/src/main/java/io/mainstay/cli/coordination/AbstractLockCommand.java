@@ -4,7 +4,9 @@ import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.NamespaceOption;
 
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -15,6 +17,8 @@ import java.util.List;
 /// Runs a program while holding permits of a lock. The subclass defines the requested and the total
 /// number of permits.
 abstract class AbstractLockCommand extends AdminCommand {
+
+    @Mixin private NamespaceOption namespace = new NamespaceOption();
 
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of the lock.")
     private String name = "";

@@ -3,6 +3,7 @@ package io.mainstay.cli.coordination;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.NamespaceOption;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,6 +20,8 @@ import picocli.CommandLine.Parameters;
             "  mainstay znode delete /old --all --yes"
         })
 final class DeleteZnodeCommand extends AdminCommand {
+
+    @Mixin private NamespaceOption namespace = new NamespaceOption();
 
     @Mixin private ZnodeTreeOptions znodes = new ZnodeTreeOptions();
 

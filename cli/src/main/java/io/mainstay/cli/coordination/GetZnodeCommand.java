@@ -4,6 +4,7 @@ import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.NamespaceOption;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,6 +21,8 @@ import java.util.Base64;
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay znode get /config/shop", "  mainstay znode get /config/shop -o json"})
 final class GetZnodeCommand extends AdminCommand {
+
+    @Mixin private NamespaceOption namespace = new NamespaceOption();
 
     @Mixin private ZnodeTreeOptions znodes = new ZnodeTreeOptions();
 

@@ -4,6 +4,7 @@ import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.NamespaceOption;
 import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.TextTable;
 
@@ -36,6 +37,8 @@ import java.util.Map;
             "  mainstay znode import zookeeper.example.com:2181 --path /config --auth admin:secret"
         })
 final class ImportZnodesCommand extends AdminCommand {
+
+    @Mixin private NamespaceOption namespace = new NamespaceOption();
 
     private static final int PORT = 2181;
     private static final int PROBLEMS_SHOWN = 10;

@@ -5,6 +5,7 @@ import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.ListOptions;
+import io.mainstay.cli.NamespaceOption;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,8 @@ import java.util.List;
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay locks", "  mainstay locks --watch"})
 final class ListLocksCommand extends AdminCommand {
+
+    @Mixin private NamespaceOption namespace = new NamespaceOption();
 
     @Mixin private ListOptions listing = new ListOptions();
 

@@ -4,6 +4,7 @@ import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.NamespaceOption;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,8 @@ import java.util.List;
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay znode list", "  mainstay znode list /services -o json"})
 final class ListZnodesCommand extends AdminCommand {
+
+    @Mixin private NamespaceOption namespace = new NamespaceOption();
 
     @Mixin private ZnodeTreeOptions znodes = new ZnodeTreeOptions();
 

@@ -3,6 +3,7 @@ package io.mainstay.cli.coordination;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.NamespaceOption;
 import io.mainstay.cli.TextTable;
 
 import picocli.CommandLine.Command;
@@ -21,6 +22,8 @@ import java.util.List;
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay znode tree /services", "  mainstay znode tree --depth 2"})
 final class PrintZnodeTreeCommand extends AdminCommand {
+
+    @Mixin private NamespaceOption namespace = new NamespaceOption();
 
     @Mixin private ZnodeTreeOptions znodes = new ZnodeTreeOptions();
 

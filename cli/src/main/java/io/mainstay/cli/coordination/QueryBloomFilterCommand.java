@@ -4,8 +4,10 @@ import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.NamespaceOption;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `mainstay filter has`
@@ -16,6 +18,8 @@ import picocli.CommandLine.Parameters;
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay filter has products 4711"})
 final class QueryBloomFilterCommand extends AdminCommand {
+
+    @Mixin private NamespaceOption namespace = new NamespaceOption();
 
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of the filter.")
     private String name = "";

@@ -5,10 +5,12 @@ import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.NamespaceOption;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -22,6 +24,8 @@ import java.util.Map;
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay cache set products 4711 '{\"name\":\"lamp\"}' --seconds 3600"})
 class SetCacheEntryCommand extends AdminCommand {
+
+    @Mixin private NamespaceOption namespace = new NamespaceOption();
 
     private static final int MILLIS_PER_SECOND = 1_000;
 

@@ -3,6 +3,7 @@ package io.mainstay.cli.coordination;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.NamespaceOption;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,6 +24,8 @@ import java.util.Map;
             "  mainstay znode set /config/shop 'tax=20' --version 0    only if its version is still 0"
         })
 final class SetZnodeCommand extends AdminCommand {
+
+    @Mixin private NamespaceOption namespace = new NamespaceOption();
 
     @Mixin private ZnodeTreeOptions znodes = new ZnodeTreeOptions();
 

@@ -4,10 +4,12 @@ import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.NamespaceOption;
 
 import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -25,6 +27,8 @@ import java.util.Map;
             "  mainstay counter seats -2 --least 0    subtracts 2 if at least 2 remain; else exit code 6"
         })
 public final class SharedCounterCommand extends AdminCommand {
+
+    @Mixin private NamespaceOption namespace = new NamespaceOption();
 
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of the counter.")
     private String name = "";

@@ -5,9 +5,11 @@ import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.ListItemFinder;
+import io.mainstay.cli.NamespaceOption;
 import io.mainstay.cli.TextTable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `mainstay filter show`
@@ -17,6 +19,8 @@ import picocli.CommandLine.Parameters;
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay filter show products"})
 final class ShowBloomFilterCommand extends AdminCommand {
+
+    @Mixin private NamespaceOption namespace = new NamespaceOption();
 
     @Parameters(index = "0", paramLabel = "FILTER", description = "Name of the filter.")
     private String name = "";

@@ -3,8 +3,10 @@ package io.mainstay.cli.job;
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.NamespaceOption;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -21,6 +23,8 @@ import java.util.Map;
             "  mainstay job set opening 2099-12-24T18:00:00Z http://10.0.0.5:8080/open --send '{\"shop\":7}'"
         })
 class SetJobCommand extends AdminCommand {
+
+    @Mixin private NamespaceOption namespace = new NamespaceOption();
 
     @Parameters(index = "0", paramLabel = "JOB", description = "Name of the job.")
     private String name = "";

@@ -5,9 +5,11 @@ import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.ListItemFinder;
+import io.mainstay.cli.NamespaceOption;
 import io.mainstay.cli.TextTable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `mainstay job show`
@@ -17,6 +19,8 @@ import picocli.CommandLine.Parameters;
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay job show nightly-report"})
 final class ShowJobCommand extends AdminCommand {
+
+    @Mixin private NamespaceOption namespace = new NamespaceOption();
 
     @Parameters(index = "0", paramLabel = "JOB", description = "Name of the job.")
     private String name = "";

@@ -5,6 +5,7 @@ import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.ListOptions;
+import io.mainstay.cli.NamespaceOption;
 import io.mainstay.cli.TextTable;
 
 import picocli.CommandLine.Command;
@@ -23,6 +24,8 @@ import java.util.List;
             "  mainstay transaction differences -q || echo needs attention"
         })
 final class ListDiscrepanciesCommand extends AdminCommand {
+
+    @Mixin private NamespaceOption namespace = new NamespaceOption();
 
     @Mixin private ListOptions listing = new ListOptions();
 

@@ -5,6 +5,7 @@ import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.ListOptions;
+import io.mainstay.cli.NamespaceOption;
 import io.mainstay.cli.TextTable;
 import io.mainstay.cli.TimestampFormatter;
 
@@ -25,6 +26,8 @@ import picocli.CommandLine.Option;
             "  mainstay transaction list --status failed --search order-47"
         })
 final class ListTransactionsCommand extends AdminCommand {
+
+    @Mixin private NamespaceOption namespace = new NamespaceOption();
 
     @Mixin private ListOptions listing = new ListOptions();
 

@@ -4,7 +4,9 @@ import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.NamespaceOption;
 
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -14,6 +16,8 @@ import java.util.Map;
 /// Base class for an operator's intervention in one global (cross-service) transaction, such as a
 /// retry. Requires a reason.
 abstract class TransactionOperationCommand extends AdminCommand {
+
+    @Mixin private NamespaceOption namespace = new NamespaceOption();
 
     @Parameters(index = "0", paramLabel = "GID", description = "Global transaction id.")
     private String gid = "";

@@ -70,6 +70,7 @@ class AccessBoundariesTest {
                                 "zookeeper.super-digest",
                                         DigestAuthenticationProvider.generateDigest(
                                                 "super:secret")));
+        node.asRoot("http", "PUT", "/api/v1/namespaces/team-a", "{}");
         node.createUser("viewer", "VIEWER");
         node.createUser("shop", "SERVICE");
         node.permit("shop");
@@ -435,21 +436,6 @@ class AccessBoundariesTest {
     }
 
     @Test
-    void aBoundUserReadsOnlyTheCachesOfItsNamespaces() throws Exception {
-        for (String cache : List.of("prices", "team-a:prices", "team-b:prices")) {
-            String entry = " /coordination/caches/" + cache + "/tea";
-            api("shop", "PUT" + entry, "{'value':'3'}", 200);
-            int status = cache.startsWith("team-a") ? 200 : 403;
-            api("of-team-a", "GET" + entry, "", status);
-            api("of-team-a", "POST" + entry, "", status);
-        }
-        // Caches are stored as znodes.
-        String znode = "GET /coordination/znodes?path=/mainstay/cache/prices/tea";
-        api("operator", znode, "", 200);
-        api("of-team-a", znode, "", 403);
-    }
-
-    @Test
     void znodeAclsApplyToViewersAndBoundOperatorsOnTheAdminApi() throws Exception {
         String owner = "{'scheme':'digest','id':'ann:c2VjcmV0'}";
         String anyoneReads = "{'scheme':'world','id':'anyone','permissions':1}";
@@ -488,9 +474,10 @@ class AccessBoundariesTest {
                 session overview history access cluster registry/namespaces registry/protection
                 registry/services?namespace=team-a messaging/vhosts messaging/queues
                 messaging/exchanges messaging/bindings messaging/policies messaging/connections
-                coordination/znodes coordination/locks
-                coordination/counters coordination/caches coordination/sessions gateway/routes
-                gateway/versions transactions jobs""";
+                coordination/znodes?namespace=team-a coordination/locks?namespace=team-a
+                coordination/counters?namespace=team-a coordination/caches?namespace=team-a
+                coordination/sessions?namespace=team-a gateway/routes gateway/versions
+                transactions?namespace=team-a jobs?namespace=team-a""";
         for (String path : paths.split("\\s+", -1)) {
             api("bound-viewer", "GET /" + path, "", 200);
         }

@@ -134,6 +134,7 @@ final class AccessProbes {
     /// Creates the data that the requests use.
     AccessProbes(SecuredNode node) throws Exception {
         this.node = node;
+        node.asRoot("http", "PUT", "/api/v1/namespaces/team-a", "{}");
         node.asRoot("rabbitmq", "PUT", "/api/vhosts/other", "");
         node.asRoot("http", "PUT", "/api/v1/messaging/queues/held", "");
         node.asRoot("http", "PUT", "/api/v1/messaging/queues/held?vhost=other", "");
@@ -216,9 +217,9 @@ final class AccessProbes {
                         "{'add':1}"),
                 admin("use a cache", "PUT", "/coordination/caches/prices/tea", "{'value':'3'}"),
                 admin(
-                        "use a cache named `team-a:…`",
+                        "use a cache in `team-a`",
                         "PUT",
-                        "/coordination/caches/team-a:prices/tea",
+                        "/coordination/caches/prices/tea?namespace=team-a",
                         "{'value':'3'}"),
                 admin("list transactions", "GET", "/transactions", ""),
                 admin(

@@ -97,6 +97,27 @@ final class SecuredNode implements AutoCloseable {
                 "{'role':'%s','namespaces':[%s],'password':'%s'}".formatted(role, bound, PASSWORD));
     }
 
+    /// Creates a user whose home is the one namespace that it is bound to.
+    void createTeamUser(String name, String role, String home) throws Exception {
+        asRoot(
+                "http",
+                "PUT",
+                "/api/v1/users/" + name,
+                "{'role':'%s','namespaces':['%s'],'home':'%s','password':'%s'}"
+                        .formatted(role, home, home, PASSWORD));
+    }
+
+    /// Sends an admin API request such as `GET /jobs`, checks its status and returns the body of
+    /// its response.
+    String api(String user, String request, String json, int status) throws Exception {
+        String[] parts = request.split(" ", 2);
+        TestHttp.Response response = http(user, "http", parts[0], "/api/v1" + parts[1], json);
+        assertThat(response.status())
+                .as("%s as %s: %s", request, user, response.body())
+                .isEqualTo(status);
+        return response.body();
+    }
+
     void deleteUser(String name) throws Exception {
         asRoot("http", "DELETE", "/api/v1/users/" + name, "");
     }

@@ -125,6 +125,20 @@ public final class SeataWireClient implements AutoCloseable {
         return succeeded(call(BRANCH_REGISTER, fields)).readLong();
     }
 
+    /// Registers an AT branch that locks these rows, and returns whether that succeeded.
+    boolean lockRows(String xid, String rows) throws IOException {
+        Fields fields =
+                out -> {
+                    out.writeUTF(xid);
+                    out.writeByte(0);
+                    out.writeUTF(RESOURCE);
+                    out.writeInt(rows.length());
+                    out.writeBytes(rows);
+                    out.writeInt(0);
+                };
+        return call(BRANCH_REGISTER, fields).readBoolean();
+    }
+
     /// Returns whether the node accepted the report.
     boolean reportXaBranch(String xid, long branch, int status) throws IOException {
         Fields fields =

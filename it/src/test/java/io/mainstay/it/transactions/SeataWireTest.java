@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.transactions.SeataWireClient.Call;
+import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.TestNode;
 
 import org.junit.jupiter.api.AfterAll;
@@ -223,5 +224,70 @@ class SeataWireTest {
         Call call = reconnected.nextCall();
         assertThat(call.branch()).isEqualTo(branch);
         reconnected.respond(call, COMMITTED);
+    }
+
+    private static String asRoot(String path, String json) throws Exception {
+        return TestHttp.call(
+                        "PUT",
+                        node.httpUrl() + "/api/v1/users/" + path,
+                        json,
+                        "application/json",
+                        "Authorization",
+                        "Bearer " + token)
+                .body();
+    }
+
+    /// Connects the TM of a new user with this home.
+    private SeataWireClient tmOfTeam(String user, String home, String application)
+            throws Exception {
+        asRoot(user, "{\"role\":\"SERVICE\",\"home\":\"" + home + "\"}");
+        String key =
+                asRoot(user + "/tokens/seata", "")
+                        .replaceFirst("(?s).*\"token\":\"([^\"]+)\".*", "$1");
+        SeataWireClient tm = connect();
+        assertThat(tm.registerTm(application, key)).isTrue();
+        return tm;
+    }
+
+    @Test
+    void rowLocksAndPhaseTwoStayInTheirNamespace() throws Exception {
+        SeataWireClient plain = instance("of-default");
+        SeataWireClient tm = tmOfTeam("team", "team-a", "of-team");
+        SeataWireClient rm = connect();
+        assertThat(rm.registerRm("of-team")).isTrue();
+        String xid = tm.begin();
+        assertThat(plain.lockRows(tm("caller").begin(), "items:1")).isTrue();
+        assertThat(rm.lockRows(xid, "items:1")).isTrue();
+        assertThat(rm.lockRows(tm.begin(), "items:1")).isFalse();
+        assertThat(plain.lockRows(xid, "items:2")).as("a transaction of the team").isFalse();
+
+        // Any application with the resource may roll back an AT branch, but only in the namespace.
+        rm.close();
+        tm.decide(ROLLBACK, xid);
+        assertThat(tm.decision()).as("Rollbacking or RollbackRetrying").isIn(4, 5);
+        tmOfTeam("second", "team-a", "other-of-team");
+        SeataWireClient other = connect();
+        assertThat(other.registerRm("other-of-team")).isTrue();
+        Call call = other.nextCall();
+        assertThat(call.xid()).isEqualTo(xid);
+        other.respond(call, ROLLED_BACK);
+        assertThat(plain.registerRm("of-default")).as("its next frame is this response").isTrue();
+    }
+
+    @Test
+    void anRmThatCouldBelongToTwoNamespacesIsRejected() throws Exception {
+        SeataWireClient rm = instance("twin");
+        tmOfTeam("twin", "team-b", "twin");
+
+        assertThat(connect().registerRm("twin")).isFalse();
+        assertThatThrownBy(() -> rm.registerRm("twin")).isInstanceOf(IOException.class);
+    }
+
+    @Test
+    void aConnectionIsClosedWhenTheHomeOfItsUserChanges() throws Exception {
+        SeataWireClient tm = tmOfTeam("moved", "team-a", "moved");
+        asRoot("moved", "{\"home\":\"team-b\"}");
+
+        assertThatThrownBy(tm::begin).isInstanceOf(IOException.class);
     }
 }

@@ -107,10 +107,22 @@ final class MachineCatalog {
                             PayloadCommands::encode,
                             QueueCommandCodec::version),
                     GoldenMachine.of(
-                            () -> new CoordinationMachine((_, _) -> {}),
-                            CoordinationCommand.class,
-                            CoordinationCommandCodec::encode,
-                            CoordinationCommandCodec::levelOf),
+                                    () -> new CoordinationMachine((_, _) -> {}),
+                                    CoordinationCommand.class,
+                                    CoordinationCommandCodec::encode,
+                                    CoordinationCommandCodec::levelOf)
+                            .withExamples(
+                                    List.of(
+                                            new CoordinationCommand.InNamespace(
+                                                    new CoordinationCommand.OpenSession(
+                                                            4_000, new byte[] {1}),
+                                                    "team",
+                                                    Long.MAX_VALUE),
+                                            new CoordinationCommand.InNamespace(
+                                                    new CoordinationCommand.AddToCounter(
+                                                            "visits", 3),
+                                                    "team",
+                                                    10))),
                     GoldenMachine.of(
                             GatewayMachine::new,
                             GatewayCommand.class,

@@ -70,28 +70,9 @@ public final class Authorizer {
         if (!rolesFor(action).contains(principal.role())) {
             return Decision.DENIED_BY_ROLE;
         }
-        return resource.namespace().isEmpty()
-                        || principal.canAccess(resource.namespace())
-                        || isSharedByNamespaces(action, resource)
+        return resource.namespace().isEmpty() || principal.canAccess(resource.namespace())
                 ? Decision.ALLOWED
                 : Decision.DENIED_BY_NAMESPACE;
-    }
-
-    /// Returns whether a resource in `default` allows an action to users of every namespace. Their
-    /// own namespaces have no znodes, locks or jobs, and the console shows the whole cluster.
-    private static boolean isSharedByNamespaces(Action action, Resource resource) {
-        ResourceType type = resource.type();
-        return resource.namespace().equals(Resource.DEFAULT_NAMESPACE)
-                && switch (action) {
-                    case READ -> type == ResourceType.ZNODE;
-                    case WRITE -> type == ResourceType.LOCK;
-                    case MONITOR ->
-                            type != ResourceType.SERVICE
-                                    && type != ResourceType.TOPIC
-                                    && type != ResourceType.CONSUMER_GROUP;
-                    case OPERATE -> type == ResourceType.JOB;
-                    case MESSAGE, ADMINISTER, BYPASS_ACLS -> false;
-                };
     }
 
     /// Returns whether the principal operates the whole cluster: an admin, or an unbound operator.

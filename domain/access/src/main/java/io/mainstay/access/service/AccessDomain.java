@@ -1,7 +1,9 @@
 package io.mainstay.access.service;
 
 import io.mainstay.access.api.AccessControl;
+import io.mainstay.access.api.Quota;
 import io.mainstay.access.state.AccessMachine;
+import io.mainstay.common.NamespaceQuota;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
@@ -11,6 +13,7 @@ import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
 
 import java.util.List;
+import java.util.Locale;
 
 /// Plugs users and roles into the node. Their state is stored in the `meta` raft group.
 public final class AccessDomain implements Domain {
@@ -42,10 +45,29 @@ public final class AccessDomain implements Domain {
                 .register(
                         AccessControl.class,
                         AccessService.open(context.platform(), groups.meta(), machine));
+        context.services()
+                .register(
+                        NamespaceQuota.Lookup.class,
+                        kind -> quota(context.services().get(AccessControl.class), kind));
     }
 
     @Override
     public void close() {
         // The service has no threads of its own.
+    }
+
+    private static NamespaceQuota quota(AccessControl access, String kind) {
+        Quota quota = Quota.valueOf(kind.toUpperCase(Locale.ROOT).replace('-', '_'));
+        return new NamespaceQuota() {
+            @Override
+            public long limit(String namespace) {
+                return access.quota(namespace, quota);
+            }
+
+            @Override
+            public String exceededMessage(String namespace) {
+                return quota.exceededMessage(namespace, limit(namespace));
+            }
+        };
     }
 }

@@ -21,14 +21,16 @@ class AuthorizerTest {
     }
 
     @Test
-    void aBoundUserIsLimitedToItsNamespacesAndWhatIsShared() {
+    void aBoundUserIsLimitedToItsNamespaces() {
         assertThat(decide(Action.WRITE, ResourceType.JOB, "team-a")).isEqualTo(Decision.ALLOWED);
         assertThat(decide(Action.WRITE, ResourceType.JOB, "default"))
                 .isEqualTo(Decision.DENIED_BY_NAMESPACE);
         assertThat(decide(Action.OPERATE, ResourceType.JOB, "team-a"))
                 .isEqualTo(Decision.DENIED_BY_ROLE);
-        assertThat(decide(Action.WRITE, ResourceType.LOCK, "default")).isEqualTo(Decision.ALLOWED);
-        assertThat(decide(Action.READ, ResourceType.ZNODE, "default")).isEqualTo(Decision.ALLOWED);
+        assertThat(decide(Action.WRITE, ResourceType.LOCK, "default"))
+                .isEqualTo(Decision.DENIED_BY_NAMESPACE);
+        assertThat(decide(Action.READ, ResourceType.ZNODE, "default"))
+                .isEqualTo(Decision.DENIED_BY_NAMESPACE);
         assertThat(decide(Action.WRITE, ResourceType.LOCK, "team-b"))
                 .isEqualTo(Decision.DENIED_BY_NAMESPACE);
         assertThat(decide(Action.READ, ResourceType.ZNODE, "team-b"))

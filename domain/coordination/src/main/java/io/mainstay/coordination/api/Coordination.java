@@ -4,6 +4,8 @@ import io.mainstay.coordination.tree.AclIdentity;
 import io.mainstay.coordination.tree.ZnodeTree;
 import io.mainstay.coordination.watch.WatchManager;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -15,7 +17,17 @@ import java.util.function.LongConsumer;
 ///
 /// Each callback runs once, on an arbitrary thread, so the caller should switch to its own thread.
 /// When a callback reports a change, [#tree] on this node already contains it.
+///
+/// An instance works in one namespace. Each namespace has its own root, watches, locks, counters,
+/// Bloom filters and caches. Zxids, session ids and generated ids are shared.
 public interface Coordination {
+
+    /// Returns the same tree for another namespace.
+    ///
+    /// @param namespace one that exists, because the instance is kept
+    Coordination in(String namespace);
+
+    String namespace();
 
     /// Returns the tree as applied on this node. It may lag behind what clients of other nodes have
     /// seen.
@@ -31,6 +43,13 @@ public interface Coordination {
 
     /// Moves an existing session to a new connection.
     void attachSession(long session, byte[] password, int timeoutMs, Consumer<SessionOutcome> done);
+
+    /// Moves a session that was opened in `default` to this namespace, for good. The outcome is
+    /// `Expired` if it has ephemeral znodes or locks, or is in a third namespace.
+    void bindSession(long session, int generation, Consumer<SessionOutcome> done);
+
+    /// Returns a session of any namespace, or `null` if it does not exist.
+    @Nullable SessionView session(long id);
 
     /// Closes a session and deletes its ephemeral znodes.
     void closeSession(long session, int generation, Consumer<WriteOutcome> done);
@@ -79,6 +98,7 @@ public interface Coordination {
     /// Lists the sorted paths of a session's ephemeral znodes.
     void ephemerals(long session, Consumer<List<String>> done);
 
+    /// Returns the sessions of this namespace.
     Collection<SessionView> sessions();
 
     /// Returns the number of ephemeral znodes.

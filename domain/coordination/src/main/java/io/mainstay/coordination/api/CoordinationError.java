@@ -15,7 +15,10 @@ public enum CoordinationError {
     INVALID_ACL,
     /// The path, the create mode or the TTL is invalid.
     BAD_ARGUMENTS,
+    /// A hard limit under `/zookeeper/quota` would be exceeded.
     QUOTA_EXCEEDED,
+    /// The namespace has as many znodes as its quota allows.
+    NAMESPACE_QUOTA_EXCEEDED,
     /// The znodes have reached their memory limit, and the change would grow the tree.
     TREE_FULL,
     /// The session was closed or has expired.

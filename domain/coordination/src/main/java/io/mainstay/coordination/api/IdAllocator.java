@@ -11,6 +11,9 @@ public interface IdAllocator {
 
     int MAX_IDS_PER_CALL = 10_000;
 
+    /// Starts the names of the counters in `default` that record the reserved ids.
+    String COUNTER_PREFIX = "mainstay.ids.";
+
     /// Reserves a range from which the caller can generate ids locally.
     ///
     /// @param lengthMs the length of the range, at least 1; the result may be shorter right after a

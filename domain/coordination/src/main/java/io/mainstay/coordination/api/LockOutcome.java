@@ -28,6 +28,8 @@ public sealed interface LockOutcome {
         BAD_REQUEST,
         /// There are too many locks or counters, or too many holders and waiters of this lock.
         TOO_MANY,
+        /// The namespace has as many locks as its quota allows.
+        QUOTA_EXCEEDED,
         /// The node cannot accept writes now. Nothing was applied.
         UNAVAILABLE,
         /// The request may have been applied. Retry with the same holder name.

@@ -4,4 +4,5 @@ package io.mainstay.coordination.api;
 ///
 /// @param timeoutMs the session expires after this long without a heartbeat
 /// @param generation the number of connections that have owned the session
-public record SessionView(long id, int timeoutMs, int generation) {}
+/// @param namespace the only namespace in which the session can write and hold locks
+public record SessionView(long id, int timeoutMs, int generation, String namespace) {}

@@ -37,6 +37,9 @@ public interface SharedCaches {
         /// Another client is loading the value, and the caller's wait timed out.
         record Busy() implements LookupResult {}
 
+        /// The key is not cached, and its znode would exceed the quota of the namespace.
+        record QuotaExceeded() implements LookupResult {}
+
         /// @param reason the error message
         record Unavailable(String reason) implements LookupResult {}
     }

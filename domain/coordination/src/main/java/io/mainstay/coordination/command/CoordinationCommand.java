@@ -73,4 +73,17 @@ public sealed interface CoordinationCommand {
     record Import(long zxid, List<ImportedZnode> znodes) implements CoordinationCommand {}
 
     record RemoveFilter(String filter) implements CoordinationCommand {}
+
+    /// Applies a command in a namespace. A command without this wrapper applies in `default`,
+    /// without a quota.
+    ///
+    /// @param quota the max number of znodes, locks or counters, whichever the command creates. It
+    ///     is in the log because quotas are stored in another raft group
+    record InNamespace(CoordinationCommand command, String namespace, long quota)
+            implements CoordinationCommand {}
+
+    /// Moves a session from `default` to the namespace of the enclosing [InNamespace]. A ZooKeeper
+    /// client opens its session before it logs in. Fails if the session has ephemeral znodes or
+    /// locks, or is in a third namespace.
+    record BindSession(long session, int generation) implements CoordinationCommand {}
 }

@@ -16,9 +16,11 @@ import io.mainstay.coordination.command.CoordinationCommand.Acquire;
 import io.mainstay.coordination.command.CoordinationCommand.AddToCounter;
 import io.mainstay.coordination.command.CoordinationCommand.AddToFilter;
 import io.mainstay.coordination.command.CoordinationCommand.AttachSession;
+import io.mainstay.coordination.command.CoordinationCommand.BindSession;
 import io.mainstay.coordination.command.CoordinationCommand.CancelWait;
 import io.mainstay.coordination.command.CoordinationCommand.CloseSession;
 import io.mainstay.coordination.command.CoordinationCommand.Import;
+import io.mainstay.coordination.command.CoordinationCommand.InNamespace;
 import io.mainstay.coordination.command.CoordinationCommand.OpenSession;
 import io.mainstay.coordination.command.CoordinationCommand.RaiseZxid;
 import io.mainstay.coordination.command.CoordinationCommand.Release;
@@ -48,7 +50,7 @@ public final class CoordinationCommandCodec {
                     LEVEL;
             case Acquire _, Release _, CancelWait _ -> LEVEL;
             case AddToCounter count when count.min() == Long.MIN_VALUE -> LEVEL;
-            case Import _ -> FormatLevel.V0_3;
+            case Import _, InNamespace _, BindSession _ -> FormatLevel.V0_3;
             default -> FormatLevel.TOOLS;
         };
     }
@@ -67,6 +69,8 @@ public final class CoordinationCommandCodec {
     private static final int ADD_TO_FILTER = 12;
     private static final int REMOVE_FILTER = 13;
     private static final int IMPORT = 14;
+    private static final int IN_NAMESPACE = 15;
+    private static final int BIND = 16;
 
     private static final int CREATE = 1;
     private static final int DELETE = 2;
@@ -78,6 +82,11 @@ public final class CoordinationCommandCodec {
 
     public static ByteBuffer encode(CoordinationCommand command) {
         FieldWriter out = new FieldWriter(256);
+        encode(out, command);
+        return out.finish();
+    }
+
+    private static void encode(FieldWriter out, CoordinationCommand command) {
         switch (command) {
             case OpenSession open ->
                     out.number(OPEN).number(open.timeoutMs()).bytes(open.password());
@@ -131,8 +140,14 @@ public final class CoordinationCommandCodec {
             }
             case Import batch -> ImportCodec.write(out.number(IMPORT), batch);
             case RemoveFilter removal -> out.number(REMOVE_FILTER).text(removal.filter());
+            case InNamespace scoped -> {
+                // The inner command comes first, so that isWrite finds its kind.
+                encode(out.number(IN_NAMESPACE), scoped.command());
+                out.text(scoped.namespace()).number(scoped.quota());
+            }
+            case BindSession bind ->
+                    out.number(BIND).number(bind.session()).number(bind.generation());
         }
-        return out.finish();
     }
 
     private static void write(FieldWriter out, Write write) {
@@ -168,12 +183,16 @@ public final class CoordinationCommandCodec {
 
     /// Returns whether the bytes encode a [Write].
     public static boolean isWrite(ByteBuffer command) {
-        return command.get(command.position()) == WRITE;
+        int at = command.position();
+        return command.get(command.get(at) == IN_NAMESPACE ? at + 1 : at) == WRITE;
     }
 
     public static CoordinationCommand decode(int level, ByteBuffer command) {
         FormatLevel.requireSupported(level);
-        FieldReader in = new FieldReader(command);
+        return decode(new FieldReader(command));
+    }
+
+    private static CoordinationCommand decode(FieldReader in) {
         int kind = (int) in.number();
         return switch (kind) {
             case OPEN -> {
@@ -225,6 +244,8 @@ public final class CoordinationCommandCodec {
             }
             case IMPORT -> ImportCodec.read(in);
             case REMOVE_FILTER -> new RemoveFilter(in.text());
+            case IN_NAMESPACE -> new InNamespace(decode(in), in.text(), in.number());
+            case BIND -> new BindSession(in.number(), (int) in.number());
             default ->
                     throw new Check.InvariantViolation("Unknown coordination command kind " + kind);
         };

@@ -3,7 +3,7 @@ package io.mainstay.coordination.service;
 import io.mainstay.coordination.api.BloomFilters;
 import io.mainstay.coordination.command.CoordinationCommand.AddToFilter;
 import io.mainstay.coordination.command.CoordinationCommand.RemoveFilter;
-import io.mainstay.coordination.state.CoordinationMachine;
+import io.mainstay.coordination.state.NamespaceState;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,12 +20,11 @@ final class BloomFilterService implements BloomFilters {
     private static final long PRIME = 0x100000001b3L;
 
     private final DistributedLockService.CommandSubmitter submitter;
-    private final CoordinationMachine machine;
+    private final NamespaceState state;
 
-    BloomFilterService(
-            DistributedLockService.CommandSubmitter submitter, CoordinationMachine machine) {
+    BloomFilterService(DistributedLockService.CommandSubmitter submitter, NamespaceState state) {
         this.submitter = submitter;
-        this.machine = machine;
+        this.state = state;
     }
 
     /// Computes FNV-1a of the key's UTF-8 bytes, then mixes it so that both 32-bit halves are well
@@ -60,11 +59,11 @@ final class BloomFilterService implements BloomFilters {
 
     @Override
     public boolean mightContain(String filter, String key) {
-        return machine.mightContain(filter, hash(key));
+        return state.mightContain(filter, hash(key));
     }
 
     @Override
     public Map<String, Long> addCounts() {
-        return machine.filters();
+        return state.filters();
     }
 }

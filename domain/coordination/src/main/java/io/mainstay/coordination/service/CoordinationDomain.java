@@ -4,6 +4,7 @@ import io.mainstay.common.Check;
 import io.mainstay.common.FencingTokenValidator;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.MetricRegistry.Metric;
+import io.mainstay.common.NamespaceQuota;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
@@ -157,6 +158,7 @@ public final class CoordinationDomain implements Domain {
                 context.services()
                         .find(PeerRpc.class)
                         .orElseGet(() -> new PeerRpc(RpcTransport.STANDALONE));
+        NamespaceQuota.Lookup quotas = context.services().get(NamespaceQuota.Lookup.class);
         TreeMemoryLimit memory = new TreeMemoryLimit(maxTreeBytes(), this::treeBytes);
         for (TreeRuntime tree : trees.values()) {
             tree.start(
@@ -164,7 +166,8 @@ public final class CoordinationDomain implements Domain {
                     groups.group(GroupKind.SERVICES.id(tree.number)),
                     rpc,
                     limits,
-                    memory);
+                    memory,
+                    quotas);
         }
         ticker =
                 context.platform()
@@ -183,7 +186,8 @@ public final class CoordinationDomain implements Domain {
         context.services()
                 .register(
                         FencingTokenValidator.class,
-                        (lock, token) -> isHeldWithToken(usual.locks(), lock, token));
+                        (namespace, lock, token) ->
+                                isHeldWithToken(usual.in(namespace).locks(), lock, token));
     }
 
     private long maxTreeBytes() {
@@ -195,7 +199,7 @@ public final class CoordinationDomain implements Domain {
     private long treeBytes() {
         long bytes = 0;
         for (TreeRuntime tree : trees.values()) {
-            bytes += TreeMemoryLimit.bytes(tree.watches.tree());
+            bytes += TreeMemoryLimit.bytes(tree.machine);
         }
         return bytes;
     }
@@ -260,7 +264,7 @@ public final class CoordinationDomain implements Domain {
     public void registerMetrics(MetricRegistry meters) {
         meters.gauge(
                 Metric.of("mainstay.coordination.znodes", "Znodes in all trees"),
-                () -> sum(tree -> tree.watches.tree().count()));
+                () -> sum(tree -> tree.machine.znodeCount()));
         meters.gauge(
                 Metric.of("mainstay.coordination.tree.size", "Estimated heap of all znodes")
                         .withUnit("bytes"),
@@ -276,16 +280,16 @@ public final class CoordinationDomain implements Domain {
                 Metric.of(
                         "mainstay.coordination.watches",
                         "Watches, counted once per path and client"),
-                () -> sum(tree -> tree.watches.count()));
+                () -> sum(TreeRuntime::watchCount));
     }
 
     @Override
     public Map<String, Object> overview() {
         Map<String, Object> stats = new LinkedHashMap<>();
-        stats.put("znodes", sum(tree -> tree.watches.tree().count()));
-        stats.put("dataBytes", sum(tree -> tree.watches.tree().dataBytes()));
+        stats.put("znodes", sum(tree -> tree.machine.znodeCount()));
+        stats.put("dataBytes", sum(tree -> tree.machine.dataBytes()));
         stats.put("sessions", sum(tree -> tree.machine.sessions().size()));
-        stats.put("watches", sum(tree -> tree.watches.count()));
+        stats.put("watches", sum(TreeRuntime::watchCount));
         return stats;
     }
 

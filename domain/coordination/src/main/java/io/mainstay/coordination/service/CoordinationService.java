@@ -1,8 +1,9 @@
 package io.mainstay.coordination.service;
 
+import io.mainstay.common.NamespaceName;
+import io.mainstay.common.NamespaceQuota;
 import io.mainstay.coordination.api.BloomFilters;
 import io.mainstay.coordination.api.Coordination;
-import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.CoordinationLimits;
 import io.mainstay.coordination.api.DistributedLocks;
 import io.mainstay.coordination.api.IdAllocator;
@@ -14,16 +15,16 @@ import io.mainstay.coordination.api.SessionWriter;
 import io.mainstay.coordination.api.SharedCaches;
 import io.mainstay.coordination.api.WriteOutcome;
 import io.mainstay.coordination.api.ZnodeChange;
-import io.mainstay.coordination.api.ZnodeChangeResult;
 import io.mainstay.coordination.command.CoordinationCommand;
 import io.mainstay.coordination.command.CoordinationCommand.AttachSession;
+import io.mainstay.coordination.command.CoordinationCommand.BindSession;
 import io.mainstay.coordination.command.CoordinationCommand.CloseSession;
-import io.mainstay.coordination.command.CoordinationCommand.Import;
 import io.mainstay.coordination.command.CoordinationCommand.OpenSession;
 import io.mainstay.coordination.command.CoordinationCommand.RaiseZxid;
 import io.mainstay.coordination.command.CoordinationCommand.Write;
 import io.mainstay.coordination.command.CoordinationCommandCodec;
 import io.mainstay.coordination.state.CoordinationMachine;
+import io.mainstay.coordination.state.NamespaceState;
 import io.mainstay.coordination.tree.Acl;
 import io.mainstay.coordination.tree.AclIdentity;
 import io.mainstay.coordination.tree.Znode;
@@ -37,31 +38,28 @@ import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Secrets;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
-/// Implements [Coordination] for one tree on top of its raft group. While this node is the leader,
-/// it also expires sessions and deletes empty containers and expired TTL znodes.
+/// Implements [Coordination] for one namespace of a tree, on top of the tree's raft group. While
+/// this node is the leader, it also expires sessions and deletes empty containers and expired TTL
+/// znodes. The instance for `default` creates the others and drives their periodic work.
 public final class CoordinationService implements Coordination {
-
-    private static final Logger LOG = LoggerFactory.getLogger(CoordinationService.class);
 
     private static final long MAX_PENDING_BYTES = 64L << 20;
     private static final int PASSWORD_BYTES = 16;
-    private static final long WARNING_INTERVAL_NANOS = 10_000_000_000L;
 
     /// The step of a new ZooKeeper epoch, for a zxid that is already ahead of the clock.
     private static final long ZXID_EPOCH = 1L << 32;
@@ -77,8 +75,14 @@ public final class CoordinationService implements Coordination {
     private final WatchManager watches;
     private final RaftGroup group;
     private final CoordinationLimits limits;
-    private final TreeMemoryLimit memory;
-    private final LargeWriteThrottle largeWrites = new LargeWriteThrottle();
+    private final NamespaceState state;
+    private final CoordinationService base;
+
+    /// The instances for the other namespaces; shared by all.
+    private final Map<String, CoordinationService> others;
+
+    private final NamespaceCommands scope;
+    private final ZnodeWriteService writes;
     private final CommandBatcher<Object> commands;
     private final SessionTracker sessionTracker;
     private final DistributedLockService locks;
@@ -87,9 +91,6 @@ public final class CoordinationService implements Coordination {
     private final SharedCacheService caches;
     private final ZnodeSweeper sweeper;
     private final int sweepTicks;
-
-    /// The time at which a rejected write was last logged. A race only logs one extra line.
-    private volatile long warnedAtNanos;
 
     /// Ticker thread only.
     private int ticks;
@@ -108,25 +109,37 @@ public final class CoordinationService implements Coordination {
             PeerRpc rpc,
             int tree,
             CoordinationLimits limits,
-            TreeMemoryLimit memory) {
+            TreeMemoryLimit memory,
+            NamespaceQuota.Lookup quotas) {
         this.platform = platform;
         this.machine = machine;
         this.watches = watches;
         this.group = group;
         this.limits = limits;
-        this.memory = memory;
-        this.warnedAtNanos = platform.clock().nanoTime() - WARNING_INTERVAL_NANOS;
+        this.state = machine.defaultNamespace();
+        this.base = this;
+        this.others = new ConcurrentHashMap<>();
+        this.scope = NamespaceCommands.inDefault(quotas);
         this.containersSweptAt = platform.clock().nanoTime();
         this.sweepTicks =
                 Math.clamp(limits.containerSweepMs() / TICK.toMillis(), 1, MAX_SWEEP_TICKS);
         this.commands =
                 new CommandBatcher<>(
                         group, MachineId.COORDINATION, MAX_PENDING_BYTES, ProposalFailure.FACTORY);
-        this.locks = new DistributedLockService(this::submit, machine, platform.clock());
-        this.ids = new IdAllocatorService(locks, platform.clock(), platform.random());
-        this.filters = new BloomFilterService(this::submit, machine);
+        this.writes =
+                new ZnodeWriteService(
+                        machine, watches, group, commands, scope, memory, platform.clock());
+        this.locks = new DistributedLockService(this::submit, machine, state, platform.clock());
+        // Ids are shared by all namespaces, so no quota applies to their counters.
+        this.ids =
+                new IdAllocatorService(
+                        new DistributedLockService(
+                                this::submitShared, machine, state, platform.clock()),
+                        platform.clock(),
+                        platform.random());
+        this.filters = new BloomFilterService(this::submit, state);
         this.caches = new SharedCacheService(this, platform.clock(), platform.random());
-        this.sweeper = new ZnodeSweeper(machine, group, this::proposeAsLeader);
+        this.sweeper = new ZnodeSweeper(state, group, this::proposeAsLeader);
         this.sessionTracker =
                 new SessionTracker(
                         platform.clock(),
@@ -140,16 +153,58 @@ public final class CoordinationService implements Coordination {
                                         reply -> done.run()));
     }
 
-    /// Runs the periodic work. Called every [#TICK], from one thread.
+    private CoordinationService(CoordinationService base, String namespace) {
+        this.base = base;
+        this.others = base.others;
+        this.platform = base.platform;
+        this.machine = base.machine;
+        this.group = base.group;
+        this.limits = base.limits;
+        this.sweepTicks = base.sweepTicks;
+        this.commands = base.commands;
+        this.sessionTracker = base.sessionTracker;
+        this.ids = base.ids;
+        this.containersSweptAt = platform.clock().nanoTime();
+        this.state = machine.namespace(namespace);
+        this.watches = base.watches.in(namespace);
+        this.scope = base.scope.in(namespace);
+        this.writes = base.writes.in(scope, watches);
+        this.locks = new DistributedLockService(this::submit, machine, state, platform.clock());
+        this.filters = new BloomFilterService(this::submit, state);
+        this.caches = new SharedCacheService(this, platform.clock(), platform.random());
+        this.sweeper = new ZnodeSweeper(state, group, this::proposeAsLeader);
+    }
+
+    @Override
+    public CoordinationService in(String namespace) {
+        if (namespace.equals(NamespaceName.DEFAULT)) {
+            return base;
+        }
+        return others.computeIfAbsent(namespace, _ -> new CoordinationService(base, namespace));
+    }
+
+    @Override
+    public String namespace() {
+        return state.name();
+    }
+
+    /// Runs the periodic work of all namespaces. Called every [#TICK], from one thread.
     public void tick() {
         long now = platform.clock().nanoTime();
+        sessionTracker.tick(now);
+        base.tickNamespace(now);
+        for (String namespace : machine.otherNamespaces()) {
+            in(namespace).tickNamespace(now);
+        }
+    }
+
+    private void tickNamespace(long now) {
         locks.tick(now);
         caches.tick();
-        sessionTracker.tick(now);
         if (!sessionTracker.isLeader()) {
             return;
         }
-        if (++ticks % sweepTicks == 0 && machine.hasExpirableZnodes() && !sweeper.isRunning()) {
+        if (++ticks % sweepTicks == 0 && state.hasExpirableZnodes() && !sweeper.isRunning()) {
             boolean includeContainers =
                     now - containersSweptAt >= limits.containerSweepMs() * 1_000_000L;
             containersSweptAt = includeContainers ? now : containersSweptAt;
@@ -179,7 +234,7 @@ public final class CoordinationService implements Coordination {
         CompletableFuture<Boolean> applied = new CompletableFuture<>();
         AtomicInteger left = new AtomicInteger(steps.size());
         for (CoordinationCommand step : steps) {
-            submit(
+            submitShared(
                     step,
                     true,
                     outcome -> {
@@ -196,11 +251,11 @@ public final class CoordinationService implements Coordination {
     /// Makes `/zookeeper/config` read-only, as it is in ZooKeeper, before a client gets a session.
     /// A command does it because the initial tree must stay as it is for old logs to replay.
     private void protectConfig(boolean freesSpace) {
-        Znode config = tree().find(ZnodePath.CONFIG);
+        Znode config = base.tree().find(ZnodePath.CONFIG);
         if (config != null && config.aclVersion() == 0) {
             List<Acl> readOnly = List.of(new Acl(Acl.READ, AclIdentity.ANYONE));
             ZnodeChange change = new ZnodeChange.SetAcl(ZnodePath.CONFIG, readOnly, 0);
-            submit(
+            submitShared(
                     new Write(0, 0, List.of(AclIdentity.SUPER), List.of(change)),
                     freesSpace,
                     outcome -> {});
@@ -209,13 +264,20 @@ public final class CoordinationService implements Coordination {
 
     /// Proposes a command only if this node is the leader.
     private void proposeAsLeader(CoordinationCommand command, Consumer<Object> done) {
+        CoordinationCommand scoped = scope.wrap(command);
         commands.proposeFreeing(
-                CoordinationCommandCodec.levelOf(command),
-                CoordinationCommandCodec.encode(command),
+                CoordinationCommandCodec.levelOf(scoped),
+                CoordinationCommandCodec.encode(scoped),
                 done);
     }
 
     private void submit(CoordinationCommand command, boolean freesSpace, Consumer<Object> done) {
+        submitShared(scope.wrap(command), freesSpace, done);
+    }
+
+    /// Submits a command as it is, regardless of this instance's namespace and its quotas.
+    private void submitShared(
+            CoordinationCommand command, boolean freesSpace, Consumer<Object> done) {
         commands.submit(
                 CoordinationCommandCodec.levelOf(command),
                 CoordinationCommandCodec.encode(command),
@@ -280,6 +342,19 @@ public final class CoordinationService implements Coordination {
                 reply -> done.accept(toSessionOutcome(reply)));
     }
 
+    @Override
+    public void bindSession(long session, int generation, Consumer<SessionOutcome> done) {
+        submit(
+                new BindSession(session, generation),
+                true,
+                reply -> done.accept(toSessionOutcome(reply)));
+    }
+
+    @Override
+    public @Nullable SessionView session(long id) {
+        return machine.session(id);
+    }
+
     private static SessionOutcome toSessionOutcome(Object reply) {
         return reply instanceof ProposalFailure failure
                 ? new SessionOutcome.Unavailable(failure.message())
@@ -291,7 +366,7 @@ public final class CoordinationService implements Coordination {
         submit(
                 new CloseSession(session, generation),
                 true,
-                reply -> done.accept(toWriteOutcome(reply)));
+                reply -> done.accept(writes.toWriteOutcome(reply)));
     }
 
     @Override
@@ -322,152 +397,21 @@ public final class CoordinationService implements Coordination {
             List<AclIdentity> identities,
             List<ZnodeChange> changes,
             Consumer<WriteOutcome> done) {
-        write(
+        writes.write(
                 new CommandBatcher.Chain(),
                 new Write(session, generation, identities, changes),
                 done);
     }
 
-    private void write(CommandBatcher.Chain chain, Write write, Consumer<WriteOutcome> done) {
-        ByteBuffer command = CoordinationCommandCodec.encode(write);
-        if (command.remaining() > commands.maxCommandBytes()) {
-            reject(chain, write, CoordinationError.BAD_ARGUMENTS, tooLargeMessage(command), done);
-            return;
-        }
-        long growth = TreeMemoryLimit.growth(tree(), write.changes());
-        String noMemoryReason = memory.reserve(tree(), growth);
-        if (noMemoryReason != null) {
-            reject(chain, write, CoordinationError.TREE_FULL, noMemoryReason, done);
-            return;
-        }
-        int bytes = command.remaining();
-        largeWrites.onSubmit(bytes);
-        commands.submit(
-                chain,
-                CoordinationCommandCodec.levelOf(write),
-                command,
-                freesSpace(write.changes()),
-                reply -> {
-                    memory.release(growth);
-                    largeWrites.onComplete(bytes);
-                    done.accept(toWriteOutcome(reply));
-                });
-    }
-
-    /// Fails a write without applying it. A check of an invalid path takes its place in the log, so
-    /// the zxids of the session's responses stay in order.
-    private void reject(
-            CommandBatcher.Chain chain,
-            Write write,
-            CoordinationError error,
-            String reason,
-            Consumer<WriteOutcome> done) {
-        long now = platform.clock().nanoTime();
-        if (now - warnedAtNanos >= WARNING_INTERVAL_NANOS) {
-            warnedAtNanos = now;
-            LOG.warn("Znode write rejected: {}", reason);
-        }
-        List<ZnodeChange> invalid = List.of(new ZnodeChange.CheckVersion("", -1));
-        write(
-                chain,
-                new Write(write.session(), write.generation(), List.of(), invalid),
-                outcome -> done.accept(toRejection(outcome, error, write.changes().size())));
-    }
-
-    /// Turns the failure of that check into `error`, with a result for each change.
-    private static WriteOutcome toRejection(
-            WriteOutcome outcome, CoordinationError error, int changes) {
-        if (!outcome.equals(WriteOutcome.failed(outcome.zxid(), CoordinationError.BAD_ARGUMENTS))) {
-            return outcome;
-        }
-        List<ZnodeChangeResult> results =
-                new ArrayList<>(
-                        Collections.nCopies(
-                                changes,
-                                new ZnodeChangeResult.Failed(CoordinationError.ROLLED_BACK)));
-        results.set(0, new ZnodeChangeResult.Failed(error));
-        return new WriteOutcome(outcome.zxid(), results);
-    }
-
-    private String tooLargeMessage(ByteBuffer command) {
-        return "%,d bytes, above the max of one command (%,d)%s"
-                .formatted(
-                        command.remaining(),
-                        commands.maxCommandBytes(),
-                        group.acceptsLargeCommands()
-                                ? ""
-                                : "; 'mainstay cluster finalize' raises it");
-    }
-
     @Override
     public void importZnodes(
             long sourceZxid, List<ImportedZnode> znodes, Consumer<ImportOutcome> done) {
-        Import batch = new Import(sourceZxid, znodes);
-        ByteBuffer command = CoordinationCommandCodec.encode(batch);
-        if (command.remaining() > commands.maxCommandBytes()) {
-            done.accept(new ImportOutcome.Rejected("the batch has " + tooLargeMessage(command)));
-            return;
-        }
-        long growth = TreeMemoryLimit.growthOfImport(tree(), znodes);
-        String noMemoryReason = memory.reserve(tree(), growth);
-        if (noMemoryReason != null) {
-            done.accept(new ImportOutcome.Rejected(noMemoryReason));
-            return;
-        }
-        commands.submit(
-                CoordinationCommandCodec.levelOf(batch),
-                command,
-                false,
-                reply -> {
-                    memory.release(growth);
-                    done.accept(toImportOutcome(reply));
-                });
-    }
-
-    private static ImportOutcome toImportOutcome(Object reply) {
-        return reply instanceof ProposalFailure failure
-                ? new ImportOutcome.Unavailable(failure.message())
-                : (ImportOutcome) reply;
-    }
-
-    private static boolean freesSpace(List<ZnodeChange> changes) {
-        for (ZnodeChange change : changes) {
-            if (!(change instanceof ZnodeChange.Delete)) {
-                return false;
-            }
-        }
-        return true;
+        writes.importZnodes(sourceZxid, znodes, done);
     }
 
     @Override
     public SessionWriter writer(long session, int generation) {
-        CommandBatcher.Chain chain = new CommandBatcher.Chain();
-        return new SessionWriter() {
-            @Override
-            public boolean hasCapacity(int bytes, Runnable onCapacity) {
-                return commands.hasCapacity(onCapacity)
-                        && largeWrites.hasCapacity(bytes, onCapacity);
-            }
-
-            @Override
-            public void write(
-                    List<AclIdentity> identities,
-                    List<ZnodeChange> changes,
-                    Consumer<WriteOutcome> done) {
-                CoordinationService.this.write(
-                        chain, new Write(session, generation, identities, changes), done);
-            }
-        };
-    }
-
-    private WriteOutcome toWriteOutcome(Object reply) {
-        return reply instanceof ProposalFailure failure
-                ? WriteOutcome.failed(
-                        tree().zxid(),
-                        failure.mayHaveApplied()
-                                ? CoordinationError.UNKNOWN
-                                : CoordinationError.UNAVAILABLE)
-                : (WriteOutcome) reply;
+        return writes.writer(session, generation);
     }
 
     @Override
@@ -482,12 +426,14 @@ public final class CoordinationService implements Coordination {
 
     @Override
     public Collection<SessionView> sessions() {
-        return machine.sessions();
+        return machine.sessions().stream()
+                .filter(session -> session.namespace().equals(namespace()))
+                .toList();
     }
 
     @Override
     public int ephemeralCount() {
-        return machine.ephemeralCount();
+        return state.ephemeralCount();
     }
 
     @Override

@@ -12,7 +12,8 @@ import io.mainstay.coordination.command.CoordinationCommand.AddToCounter;
 import io.mainstay.coordination.command.CoordinationCommand.CancelWait;
 import io.mainstay.coordination.command.CoordinationCommand.Release;
 import io.mainstay.coordination.state.CoordinationMachine;
-import io.mainstay.coordination.state.CoordinationMachine.LockListener;
+import io.mainstay.coordination.state.NamespaceState;
+import io.mainstay.coordination.state.NamespaceState.LockListener;
 import io.mainstay.platform.Clock;
 
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ final class DistributedLockService implements DistributedLocks {
 
     private final CommandSubmitter submitter;
     private final CoordinationMachine machine;
+    private final NamespaceState state;
     private final Clock clock;
     private final ConditionWaiters<Optional<LockView>> lockWaiters;
     private final ConditionWaiters<Long> counterWaiters;
@@ -45,14 +47,19 @@ final class DistributedLockService implements DistributedLocks {
         void submit(CoordinationCommand command, boolean freesSpace, Consumer<Object> done);
     }
 
-    DistributedLockService(CommandSubmitter submitter, CoordinationMachine machine, Clock clock) {
+    DistributedLockService(
+            CommandSubmitter submitter,
+            CoordinationMachine machine,
+            NamespaceState state,
+            Clock clock) {
+        this.state = state;
         this.submitter = submitter;
         this.machine = machine;
         this.clock = clock;
         this.lockWaiters =
-                new ConditionWaiters<>(name -> Optional.ofNullable(machine.locks().get(name)));
+                new ConditionWaiters<>(name -> Optional.ofNullable(state.locks().get(name)));
         this.counterWaiters = new ConditionWaiters<>(this::counter);
-        machine.onLockChange(
+        state.onLockChange(
                 new LockListener() {
                     @Override
                     public void onLockChanged(String name) {
@@ -152,12 +159,12 @@ final class DistributedLockService implements DistributedLocks {
 
     @Override
     public @Nullable LockView lock(String name) {
-        return machine.locks().get(name);
+        return state.locks().get(name);
     }
 
     @Override
     public Collection<LockView> locks() {
-        return machine.locks().values();
+        return state.locks().values();
     }
 
     @Override
@@ -198,12 +205,12 @@ final class DistributedLockService implements DistributedLocks {
 
     @Override
     public long counter(String name) {
-        return machine.counters().getOrDefault(name, 0L);
+        return state.counters().getOrDefault(name, 0L);
     }
 
     @Override
     public Map<String, Long> counters() {
-        return machine.counters();
+        return state.counters();
     }
 
     @Override

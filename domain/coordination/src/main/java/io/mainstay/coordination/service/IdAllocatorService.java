@@ -21,8 +21,6 @@ import java.util.random.RandomGenerator;
 /// paused, simply reserves different milliseconds.
 final class IdAllocatorService implements IdAllocator {
 
-    private static final String COUNTER_PREFIX = "mainstay.ids.";
-
     /// The counter that holds the first millisecond that is safe to use after a restore.
     private static final String FLOOR = COUNTER_PREFIX + "floor";
 

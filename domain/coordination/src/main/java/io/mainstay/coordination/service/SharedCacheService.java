@@ -151,11 +151,16 @@ final class SharedCacheService implements SharedCaches {
     }
 
     private void onClaimFailed(Lookup lookup, CoordinationError error) {
-        if (lookup.retriesLeft == 0 || !isRetriable(error)) {
+        if (error == CoordinationError.NAMESPACE_QUOTA_EXCEEDED) {
+            lookup.done.accept(new LookupResult.QuotaExceeded());
+        } else if (lookup.retriesLeft == 0 || !isRetriable(error)) {
             lookup.done.accept(
                     new LookupResult.Unavailable("cannot write to the cache now: " + error));
         } else if (error == CoordinationError.NO_NODE) {
-            createParents(lookup.request.cache(), () -> attemptLookup(lookup.retry()));
+            createParents(
+                    lookup.request.cache(),
+                    () -> attemptLookup(lookup.retry()),
+                    () -> lookup.done.accept(new LookupResult.QuotaExceeded()));
         } else {
             coordination.sync(
                     () -> attemptLookup(lookup.retry()),
@@ -204,7 +209,7 @@ final class SharedCacheService implements SharedCaches {
 
     /// Creates the parent znodes and ignores those that exist. A cache's parent is a container,
     /// which is deleted after its last key.
-    private void createParents(String cache, Runnable then) {
+    private void createParents(String cache, Runnable then, Runnable onQuota) {
         List<ZnodeChange> parents = new ArrayList<>();
         parents.add(new ZnodeChange.Create(ROOT_PARENT, null, DENY_ALL, CreateMode.PERSISTENT, 0));
         parents.add(new ZnodeChange.Create(ROOT, null, DENY_ALL, CreateMode.PERSISTENT, 0));
@@ -215,14 +220,23 @@ final class SharedCacheService implements SharedCaches {
                         DENY_ALL,
                         CreateMode.CONTAINER,
                         0));
-        createEach(parents, 0, then);
+        createEach(parents, 0, then, onQuota);
     }
 
-    private void createEach(List<ZnodeChange> parents, int next, Runnable then) {
+    private void createEach(List<ZnodeChange> parents, int next, Runnable then, Runnable onQuota) {
         if (next == parents.size()) {
             then.run();
         } else {
-            write(List.of(parents.get(next)), _ -> createEach(parents, next + 1, then));
+            write(
+                    List.of(parents.get(next)),
+                    result -> {
+                        if (result instanceof ZnodeChangeResult.Failed(CoordinationError error)
+                                && error == CoordinationError.NAMESPACE_QUOTA_EXCEEDED) {
+                            onQuota.run();
+                        } else {
+                            createEach(parents, next + 1, then, onQuota);
+                        }
+                    });
         }
     }
 
@@ -315,7 +329,7 @@ final class SharedCacheService implements SharedCaches {
         } else if (retriesLeft == 0 || !isRetriable(error)) {
             done.accept(false);
         } else if (error == CoordinationError.NO_NODE) {
-            createParents(cache, retry);
+            createParents(cache, retry, () -> done.accept(false));
         } else {
             retry.run();
         }

@@ -2,6 +2,7 @@ package io.mainstay.coordination.service;
 
 import io.mainstay.coordination.api.ImportedZnode;
 import io.mainstay.coordination.api.ZnodeChange;
+import io.mainstay.coordination.state.CoordinationMachine;
 import io.mainstay.coordination.tree.Znode;
 import io.mainstay.coordination.tree.ZnodeTree;
 
@@ -36,8 +37,8 @@ public final class TreeMemoryLimit {
         this.usedBytes = usedBytes;
     }
 
-    static long bytes(ZnodeTree tree) {
-        return tree.dataBytes() + tree.count() * ZNODE_BYTES;
+    static long bytes(CoordinationMachine tree) {
+        return tree.dataBytes() + tree.znodeCount() * ZNODE_BYTES;
     }
 
     /// Returns the number of bytes by which the changes would grow the tree. Deletions are not
@@ -69,7 +70,7 @@ public final class TreeMemoryLimit {
     /// Reserves memory for a write until [#release] is called.
     ///
     /// @return an error message if a limit would be exceeded, or `null` on success
-    @Nullable String reserve(ZnodeTree tree, long growth) {
+    @Nullable String reserve(CoordinationMachine tree, long growth) {
         if (growth == 0) {
             return null;
         }

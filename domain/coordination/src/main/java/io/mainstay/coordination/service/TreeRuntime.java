@@ -1,5 +1,6 @@
 package io.mainstay.coordination.service;
 
+import io.mainstay.common.NamespaceQuota;
 import io.mainstay.coordination.api.CoordinationLimits;
 import io.mainstay.coordination.state.CoordinationMachine;
 import io.mainstay.coordination.watch.WatchManager;
@@ -30,10 +31,19 @@ final class TreeRuntime {
             RaftGroup group,
             PeerRpc rpc,
             CoordinationLimits limits,
-            TreeMemoryLimit memory) {
+            TreeMemoryLimit memory,
+            NamespaceQuota.Lookup quotas) {
         service =
                 new CoordinationService(
-                        platform, machine, watches, group, rpc, number, limits, memory);
+                        platform, machine, watches, group, rpc, number, limits, memory, quotas);
+    }
+
+    /// Returns the number of watches in all namespaces.
+    long watchCount() {
+        return watches.count()
+                + machine.otherNamespaces().stream()
+                        .mapToLong(name -> watches.in(name).count())
+                        .sum();
     }
 
     void tick() {

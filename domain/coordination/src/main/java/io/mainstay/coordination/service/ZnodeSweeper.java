@@ -3,14 +3,14 @@ package io.mainstay.coordination.service;
 import io.mainstay.coordination.api.WriteOutcome;
 import io.mainstay.coordination.command.CoordinationCommand;
 import io.mainstay.coordination.command.CoordinationCommand.Sweep;
-import io.mainstay.coordination.state.CoordinationMachine;
+import io.mainstay.coordination.state.NamespaceState;
 import io.mainstay.kernel.group.RaftGroup;
 
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// Deletes empty containers and expired TTL znodes on the leader.
+/// Deletes empty containers and expired TTL znodes of one namespace on the leader.
 ///
 /// A pass covers all candidates, in batches that follow each other, so client writes interleave
 /// with it. One pass runs at a time.
@@ -18,16 +18,16 @@ final class ZnodeSweeper {
 
     private static final int BATCH_PATHS = 1_000;
 
-    private final CoordinationMachine machine;
+    private final NamespaceState state;
     private final RaftGroup group;
     private final BiConsumer<CoordinationCommand, Consumer<Object>> propose;
     private volatile boolean running;
 
     ZnodeSweeper(
-            CoordinationMachine machine,
+            NamespaceState state,
             RaftGroup group,
             BiConsumer<CoordinationCommand, Consumer<Object>> propose) {
-        this.machine = machine;
+        this.state = state;
         this.group = group;
         this.propose = propose;
     }
@@ -49,7 +49,7 @@ final class ZnodeSweeper {
     /// Runs on the apply thread, which owns the machine.
     private void sweep(String after, boolean includeContainers) {
         List<String> paths =
-                machine.findExpired(group.timeMs(), includeContainers, after, BATCH_PATHS);
+                state.findExpired(group.timeMs(), includeContainers, after, BATCH_PATHS);
         if (paths.isEmpty()) {
             running = false;
             return;

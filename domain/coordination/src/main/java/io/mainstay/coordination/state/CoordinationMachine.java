@@ -1,10 +1,11 @@
 package io.mainstay.coordination.state;
 
+import io.mainstay.common.NamespaceName;
+import io.mainstay.common.NamespaceQuota;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.ImportOutcome;
 import io.mainstay.coordination.api.ImportedZnode;
 import io.mainstay.coordination.api.LockOutcome;
-import io.mainstay.coordination.api.LockView;
 import io.mainstay.coordination.api.SessionOutcome;
 import io.mainstay.coordination.api.SessionView;
 import io.mainstay.coordination.api.WriteOutcome;
@@ -15,9 +16,11 @@ import io.mainstay.coordination.command.CoordinationCommand.Acquire;
 import io.mainstay.coordination.command.CoordinationCommand.AddToCounter;
 import io.mainstay.coordination.command.CoordinationCommand.AddToFilter;
 import io.mainstay.coordination.command.CoordinationCommand.AttachSession;
+import io.mainstay.coordination.command.CoordinationCommand.BindSession;
 import io.mainstay.coordination.command.CoordinationCommand.CancelWait;
 import io.mainstay.coordination.command.CoordinationCommand.CloseSession;
 import io.mainstay.coordination.command.CoordinationCommand.Import;
+import io.mainstay.coordination.command.CoordinationCommand.InNamespace;
 import io.mainstay.coordination.command.CoordinationCommand.OpenSession;
 import io.mainstay.coordination.command.CoordinationCommand.RaiseZxid;
 import io.mainstay.coordination.command.CoordinationCommand.Release;
@@ -29,6 +32,7 @@ import io.mainstay.coordination.tree.TreeChange;
 import io.mainstay.coordination.tree.TreeEdit;
 import io.mainstay.coordination.tree.TreeListener;
 import io.mainstay.coordination.tree.Znode;
+import io.mainstay.coordination.tree.ZnodePath;
 import io.mainstay.coordination.tree.ZnodeTree;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
@@ -40,13 +44,15 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
 /// The state machine of a znode tree and its sessions: ZooKeeper's data model on one raft group.
@@ -54,6 +60,9 @@ import java.util.function.LongConsumer;
 /// Requests are validated against the current tree when they are applied, so no second, speculative
 /// version of the tree is needed. Every change gets its own zxid. Zxids count the changes of this
 /// tree, not log entries, because one entry may hold many changes. They never decrease.
+///
+/// Each namespace has its own [NamespaceState]. Zxids and sessions are shared, and a session can
+/// change only the namespace that it is in.
 ///
 /// Confined to the apply thread of its raft group. Any thread may call [#sessions].
 public final class CoordinationMachine implements StateMachine<CoordinationCommand, Object> {
@@ -64,34 +73,57 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
     /// The reply for a counter that could not be changed.
     public static final String NO_VALUE = "no value";
 
-    private static final int MAX_SWEEP_CHARS = 128 << 10;
-
-    private final TreeListener listener;
     private final TreeMap<Long, SessionState> sessions = new TreeMap<>();
-
-    /// Paths of containers and TTL znodes.
-    private final TreeSet<String> expirablePaths = new TreeSet<>();
 
     private final ConcurrentHashMap<Long, SessionView> publishedSessions =
             new ConcurrentHashMap<>();
     private final TreeSet<Long> changedSessions = new TreeSet<>();
     private final List<LongConsumer> endListeners = new CopyOnWriteArrayList<>();
-    private List<TreeChange> unpublished = new ArrayList<>();
-    private ZnodeTree tree = ZnodeTree.empty();
-    private final DistributedLockTable locks = new DistributedLockTable();
-    private final BloomFilterTable filters = new BloomFilterTable();
-    private final Map<String, LockView> publishedLocks = new ConcurrentHashMap<>();
-    private final Map<String, Long> publishedCounters = new ConcurrentHashMap<>();
-    private final List<LockListener> lockListeners = new CopyOnWriteArrayList<>();
     private final Map<Long, byte[]> passwords = new ConcurrentHashMap<>();
-    private boolean restored = true;
-    private int ephemeralCount;
-    private volatile int publishedEphemeralCount;
-    private volatile boolean publishedHasExpirable;
+    private final TreeListener listener;
+
+    /// The state of `default`. Its tree has the latest zxid of all namespaces.
+    private final NamespaceState base;
+
+    /// The other namespaces. Readers add the ones that they look at, which are not replicated.
+    private final Map<String, NamespaceState> namespaces = new ConcurrentHashMap<>();
+
+    /// The other namespaces that a command has used.
+    private final TreeMap<String, NamespaceState> stored = new TreeMap<>();
+
+    private final Set<NamespaceState> changedNamespaces = new LinkedHashSet<>();
+    private final AtomicLong publishedZnodes = new AtomicLong(ZnodeTree.SYSTEM_ZNODES);
+    private final AtomicLong publishedDataBytes = new AtomicLong();
 
     /// @param listener receives every published tree
     public CoordinationMachine(TreeListener listener) {
         this.listener = listener;
+        this.base = new NamespaceState(NamespaceName.DEFAULT, listener);
+    }
+
+    public NamespaceState defaultNamespace() {
+        return base;
+    }
+
+    /// Returns the state of a namespace, which is empty until a command uses it. Any thread.
+    public NamespaceState namespace(String name) {
+        if (name.equals(NamespaceName.DEFAULT)) {
+            return base;
+        }
+        NamespaceState found = namespaces.get(name);
+        return found != null
+                ? found
+                : namespaces.computeIfAbsent(
+                        name, _ -> new NamespaceState(name, listener.in(name)));
+    }
+
+    /// Returns the namespaces other than `default` that were used or read. Any thread.
+    public Set<String> otherNamespaces() {
+        return Collections.unmodifiableSet(namespaces.keySet());
+    }
+
+    private long zxid() {
+        return base.tree.zxid();
     }
 
     @Override
@@ -115,29 +147,54 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
     /// For an addition to a Bloom filter it is the number of additions or [#NO_VALUE].
     @Override
     public Applied<Object> apply(long offset, long timeMs, CoordinationCommand command) {
-        return Applied.of(
-                switch (command) {
-                    case OpenSession open -> open(open);
-                    case AttachSession attach -> attach(attach);
-                    case CloseSession close -> close(timeMs, close);
-                    case Write write -> write(timeMs, write);
-                    case Sweep sweep -> sweep(timeMs, sweep);
-                    case Import batch -> importZnodes(timeMs, batch);
-                    case RaiseZxid raise -> raiseZxid(raise);
-                    case Acquire acquire -> acquire(acquire);
-                    case Release release -> release(release);
-                    case CancelWait cancel -> cancelWait(cancel);
-                    case AddToCounter count -> addToCounter(count);
-                    case AddToFilter add ->
-                            orNoValue(filters.add(add.filter(), add.expected(), add.hashes()));
-                    case RemoveFilter removal -> filters.remove(removal.filter());
-                });
+        return Applied.of(apply(base, NamespaceQuota.UNLIMITED, timeMs, command));
     }
 
-    private SessionOutcome open(OpenSession open) {
-        advanceZxid(tree.zxid() + 1);
+    private Object apply(
+            NamespaceState state, long quota, long timeMs, CoordinationCommand command) {
+        return switch (command) {
+            case InNamespace scoped ->
+                    apply(
+                            use(scoped.namespace(), timeMs),
+                            scoped.quota(),
+                            timeMs,
+                            scoped.command());
+            case OpenSession open -> open(state, open);
+            case AttachSession attach -> attach(attach);
+            case BindSession bind -> bind(state, bind);
+            case CloseSession close -> close(timeMs, close);
+            case Write write -> write(state, quota, timeMs, write);
+            case Sweep sweep -> sweep(state, timeMs, sweep);
+            case Import batch -> importZnodes(state, quota, timeMs, batch);
+            case RaiseZxid raise -> raiseZxid(raise);
+            case Acquire acquire -> acquire(state, quota, acquire);
+            case Release release -> release(state, release);
+            case CancelWait cancel -> cancelWait(state, cancel);
+            case AddToCounter count -> addToCounter(state.locks, quota, count);
+            case AddToFilter add ->
+                    orNoValue(state.filters.add(add.filter(), add.expected(), add.hashes()));
+            case RemoveFilter removal -> state.filters.remove(removal.filter());
+        };
+    }
+
+    /// Returns a namespace for a change. Its first use makes it part of the replicated state.
+    private NamespaceState use(String name, long timeMs) {
+        NamespaceState state = namespace(name);
+        if (state != base) {
+            changedNamespaces.add(state);
+            if (stored.putIfAbsent(name, state) == null) {
+                advanceZxid(zxid() + 1);
+                state.copyConfig(base.tree, timeMs);
+            }
+        }
+        return state;
+    }
+
+    private SessionOutcome open(NamespaceState state, OpenSession open) {
+        advanceZxid(zxid() + 1);
         SessionState session =
-                new SessionState(FIRST_SESSION + tree.zxid(), open.password(), open.timeoutMs(), 1);
+                new SessionState(FIRST_SESSION + zxid(), open.password(), open.timeoutMs(), 1);
+        session.namespace = state.name();
         sessions.put(session.id, session);
         return onSessionOpened(session);
     }
@@ -152,6 +209,28 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         return onSessionOpened(session);
     }
 
+    private SessionOutcome bind(NamespaceState state, BindSession bind) {
+        SessionState session = sessions.get(bind.session());
+        if (session == null || session.generation != bind.generation()) {
+            return new SessionOutcome.Expired();
+        }
+        boolean isUnused =
+                session.namespace.equals(NamespaceName.DEFAULT)
+                        && session.ephemerals.isEmpty()
+                        && !base.locks.hasSession(session.id);
+        if (!isUnused && !session.namespace.equals(state.name())) {
+            return new SessionOutcome.Expired();
+        }
+        session.namespace = state.name();
+        return onSessionOpened(session);
+    }
+
+    /// Returns the session, or `null` if it does not exist in this namespace.
+    private @Nullable SessionState sessionIn(NamespaceState state, long id) {
+        SessionState session = sessions.get(id);
+        return session != null && session.namespace.equals(state.name()) ? session : null;
+    }
+
     private SessionOutcome onSessionOpened(SessionState session) {
         changedSessions.add(session.id);
         return new SessionOutcome.Open(
@@ -159,12 +238,12 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
                 session.timeoutMs,
                 session.password.clone(),
                 session.generation,
-                tree.zxid());
+                zxid());
     }
 
     /// Sets the zxid without changing any znode.
     private void advanceZxid(long zxid) {
-        tree = new ZnodeTree(tree.root(), zxid, tree.count(), tree.dataBytes(), tree.digest());
+        base.tree = base.tree.withZxid(zxid);
     }
 
     private WriteOutcome close(long timeMs, CloseSession close) {
@@ -172,20 +251,21 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         @Nullable CoordinationError error = checkSession(session, close.generation());
         if (session == null || error != null) {
             return WriteOutcome.failed(
-                    tree.zxid(), error == null ? CoordinationError.SESSION_EXPIRED : error);
+                    zxid(), error == null ? CoordinationError.SESSION_EXPIRED : error);
         }
         sessions.remove(close.session());
         changedSessions.add(close.session());
-        TreeEdit edit = new TreeEdit(tree, tree.zxid() + 1, timeMs);
+        NamespaceState state = use(session.namespace, timeMs);
+        TreeEdit edit = new TreeEdit(state.tree, zxid() + 1, timeMs);
         for (String path : session.ephemerals) {
             Znode node = edit.find(path);
             if (node != null) {
                 ZnodeWriteProcessor.remove(edit, path, node);
             }
         }
-        commit(edit);
-        locks.releaseSession(close.session(), tree.zxid());
-        return new WriteOutcome(tree.zxid(), List.of());
+        commit(state, edit, timeMs);
+        state.locks.releaseSession(close.session(), zxid());
+        return new WriteOutcome(zxid(), List.of());
     }
 
     private static @Nullable CoordinationError checkSession(
@@ -196,27 +276,34 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         return session.generation == generation ? null : CoordinationError.SESSION_MOVED;
     }
 
-    private WriteOutcome write(long timeMs, Write write) {
+    private WriteOutcome write(NamespaceState state, long quota, long timeMs, Write write) {
         @Nullable CoordinationError error =
                 write.session() == 0
                         ? null
-                        : checkSession(sessions.get(write.session()), write.generation());
+                        : checkSession(sessionIn(state, write.session()), write.generation());
         if (error != null) {
-            return WriteOutcome.failed(tree.zxid(), error);
+            return WriteOutcome.failed(zxid(), error);
         }
-        TreeEdit edit = new TreeEdit(tree, tree.zxid() + 1, timeMs);
+        TreeEdit edit = new TreeEdit(state.tree, zxid() + 1, timeMs);
         ZnodeWriteProcessor processor =
                 new ZnodeWriteProcessor(edit, write.session(), write.identities());
         List<ZnodeChangeResult> results = new ArrayList<>(write.changes().size());
         for (var change : write.changes()) {
             ZnodeChangeResult result = processor.apply(change);
+            if (result instanceof ZnodeChangeResult.Created && exceedsQuota(edit, quota)) {
+                result = new Failed(CoordinationError.NAMESPACE_QUOTA_EXCEEDED);
+            }
             results.add(result);
             if (result instanceof Failed) {
-                return new WriteOutcome(tree.zxid(), rolledBack(results, write.changes().size()));
+                return new WriteOutcome(zxid(), rolledBack(results, write.changes().size()));
             }
         }
-        commit(edit);
-        return new WriteOutcome(tree.zxid(), results);
+        commit(state, edit, timeMs);
+        return new WriteOutcome(zxid(), results);
+    }
+
+    private static boolean exceedsQuota(TreeEdit edit, long quota) {
+        return edit.count() - ZnodeTree.SYSTEM_ZNODES > quota;
     }
 
     /// Marks all results except the failed one as rolled back. The rollback itself consists of
@@ -233,39 +320,34 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         return results;
     }
 
-    private void commit(TreeEdit edit) {
-        tree = edit.tree();
-        for (TreeChange change : edit.changes()) {
-            index(change);
-            unpublished.add(change);
+    private void commit(NamespaceState state, TreeEdit edit, long timeMs) {
+        state.commit(edit, sessions);
+        if (state != base) {
+            advanceZxid(state.tree.zxid());
+        } else if (!stored.isEmpty() && changesConfig(edit)) {
+            for (NamespaceState other : stored.values()) {
+                other.copyConfig(base.tree, timeMs);
+                changedNamespaces.add(other);
+            }
         }
     }
 
-    private void index(TreeChange change) {
-        Znode node = change.node();
-        if (node.owner() == 0 || change.kind() == TreeChange.Kind.DATA) {
-            return;
+    private static boolean changesConfig(TreeEdit edit) {
+        List<TreeChange> changes = edit.changes();
+        for (int i = 0; i < changes.size(); i++) {
+            if (changes.get(i).path().equals(ZnodePath.CONFIG)) {
+                return true;
+            }
         }
-        @Nullable SessionState session = sessions.get(node.session());
-        @Nullable SortedSet<String> paths =
-                node.session() == 0 ? expirablePaths : session == null ? null : session.ephemerals;
-        boolean created = change.kind() == TreeChange.Kind.CREATED;
-        if (node.session() != 0) {
-            ephemeralCount += created ? 1 : -1;
-        }
-        if (paths != null && created) {
-            paths.add(change.path());
-        } else if (paths != null) {
-            paths.remove(change.path());
-        }
+        return false;
     }
 
-    private WriteOutcome sweep(long timeMs, Sweep sweep) {
-        TreeEdit edit = new TreeEdit(tree, tree.zxid() + 1, timeMs);
+    private WriteOutcome sweep(NamespaceState state, long timeMs, Sweep sweep) {
+        TreeEdit edit = new TreeEdit(state.tree, zxid() + 1, timeMs);
         List<ZnodeChangeResult> results = new ArrayList<>();
         for (String path : sweep.paths()) {
             Znode node = edit.find(path);
-            if (node != null && isExpired(node, timeMs)) {
+            if (node != null && NamespaceState.isExpired(node, timeMs)) {
                 ZnodeWriteProcessor.remove(edit, path, node);
                 results.add(new ZnodeChangeResult.Deleted());
             } else {
@@ -273,71 +355,71 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
             }
         }
         if (!edit.changes().isEmpty()) {
-            commit(edit);
+            commit(state, edit, timeMs);
         }
-        return new WriteOutcome(tree.zxid(), results);
+        return new WriteOutcome(zxid(), results);
     }
 
-    /// Returns whether a container or TTL znode is due for deletion. A container that has never had
-    /// a child is kept.
-    private static boolean isExpired(Znode node, long nowMs) {
-        return node.children().isEmpty()
-                && (node.isContainer()
-                        ? node.createdChildren() > 0
-                        : node.ttlMs() > 0 && nowMs - node.mtimeMs() > node.ttlMs());
-    }
-
-    private ImportOutcome importZnodes(long timeMs, Import batch) {
-        TreeEdit edit = new TreeEdit(tree, Math.max(tree.zxid(), batch.zxid()) + 1, timeMs);
+    private ImportOutcome importZnodes(
+            NamespaceState state, long quota, long timeMs, Import batch) {
+        TreeEdit edit = new TreeEdit(state.tree, Math.max(zxid(), batch.zxid()) + 1, timeMs);
         for (ImportedZnode znode : batch.znodes()) {
             String reason = ZnodeImporter.put(edit, znode, batch.zxid());
             if (reason != null) {
                 return new ImportOutcome.Rejected("cannot import " + znode.path() + ": " + reason);
             }
         }
-        commit(edit);
+        if (edit.count() > state.tree.count() && exceedsQuota(edit, quota)) {
+            return new ImportOutcome.Rejected(
+                    "the import would exceed the quota of namespace '%s' (%d znodes)"
+                            .formatted(state.name(), quota));
+        }
+        commit(state, edit, timeMs);
         // An overwritten znode may have changed its kind.
         for (ImportedZnode znode : batch.znodes()) {
             if (znode.owner() == 0) {
-                expirablePaths.remove(znode.path());
+                state.expirablePaths.remove(znode.path());
             } else {
-                expirablePaths.add(znode.path());
+                state.expirablePaths.add(znode.path());
             }
         }
-        return new ImportOutcome.Imported(tree.zxid());
+        return new ImportOutcome.Imported(zxid());
     }
 
     private WriteOutcome raiseZxid(RaiseZxid raise) {
-        if (raise.zxid() > tree.zxid()) {
+        if (raise.zxid() > zxid()) {
             advanceZxid(raise.zxid());
         }
-        return new WriteOutcome(tree.zxid(), List.of());
+        return new WriteOutcome(zxid(), List.of());
     }
 
     /// Every lock operation takes its own zxid, as tree changes do, so a fencing token is never
     /// issued twice.
-    private LockOutcome acquire(Acquire acquire) {
-        if (!sessions.containsKey(acquire.request().session())) {
+    private LockOutcome acquire(NamespaceState state, long quota, Acquire acquire) {
+        if (sessionIn(state, acquire.request().session()) == null) {
             return new LockOutcome.Rejected(LockOutcome.Reason.SESSION_EXPIRED);
         }
-        advanceZxid(tree.zxid() + 1);
-        return locks.acquire(acquire.request(), acquire.mayWait(), tree.zxid());
+        advanceZxid(zxid() + 1);
+        return state.locks.acquire(acquire.request(), acquire.mayWait(), zxid(), quota);
     }
 
-    private LockOutcome release(Release release) {
-        advanceZxid(tree.zxid() + 1);
-        return locks.release(release.session(), release.name(), release.holder(), tree.zxid());
+    private LockOutcome release(NamespaceState state, Release release) {
+        advanceZxid(zxid() + 1);
+        return state.locks.release(release.session(), release.name(), release.holder(), zxid());
     }
 
-    private LockOutcome cancelWait(CancelWait cancel) {
-        advanceZxid(tree.zxid() + 1);
-        return locks.cancelWait(cancel.session(), cancel.name(), cancel.holder(), tree.zxid());
+    private LockOutcome cancelWait(NamespaceState state, CancelWait cancel) {
+        advanceZxid(zxid() + 1);
+        return state.locks.cancelWait(cancel.session(), cancel.name(), cancel.holder(), zxid());
     }
 
     /// Replies with [BelowFloor] and the current value if the counter would fall below its minimum.
-    private Object addToCounter(AddToCounter count) {
+    private static Object addToCounter(DistributedLockTable locks, long quota, AddToCounter count) {
         long before = locks.counter(count.name());
-        Long value = locks.addToCounter(count.name(), count.delta(), count.min());
+        Long value =
+                count.delta() != 0 && locks.exceedsQuota(count.name(), quota)
+                        ? null
+                        : locks.addToCounter(count.name(), count.delta(), count.min());
         return before + count.delta() < count.min() ? new BelowFloor(before) : orNoValue(value);
     }
 
@@ -350,73 +432,10 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         return value == null ? NO_VALUE : value;
     }
 
-    /// Returns whether a key with this hash may have been added. Callable from any thread.
-    public boolean mightContain(String filter, long hash) {
-        return filters.mightContain(filter, hash);
-    }
-
-    /// Returns the number of additions per Bloom filter. Callable from any thread.
-    public Map<String, Long> filters() {
-        return filters.addCounts();
-    }
-
-    /// Returns whether any containers or TTL znodes exist. Callable from any thread.
-    public boolean hasExpirableZnodes() {
-        return publishedHasExpirable;
-    }
-
-    /// Returns the containers and TTL znodes that a [Sweep] would delete now. Apply thread only.
-    ///
-    /// @param nowMs the raft group's time
-    /// @param includeContainers false to check only TTL znodes
-    /// @param after return only paths that sort after this one
-    /// @param maxPaths the max result size; long paths reduce it, so that they fit into one command
-    public List<String> findExpired(
-            long nowMs, boolean includeContainers, String after, int maxPaths) {
-        List<String> paths = new ArrayList<>();
-        int chars = 0;
-        for (String path : expirablePaths.tailSet(after, false)) {
-            Znode node = tree.find(path);
-            if (node != null
-                    && (includeContainers || !node.isContainer())
-                    && isExpired(node, nowMs)) {
-                chars += path.length();
-                if (paths.size() == maxPaths || (chars > MAX_SWEEP_CHARS && !paths.isEmpty())) {
-                    break;
-                }
-                paths.add(path);
-            }
-        }
-        return paths;
-    }
-
     /// Returns the sorted paths of a session's ephemeral znodes. Apply thread only.
     public List<String> ephemerals(long session) {
         SessionState state = sessions.get(session);
         return state == null ? List.of() : List.copyOf(state.ephemerals);
-    }
-
-    /// Returns the locks as last published.
-    public Map<String, LockView> locks() {
-        return Collections.unmodifiableMap(publishedLocks);
-    }
-
-    /// Returns the non-zero counters as last published.
-    public Map<String, Long> counters() {
-        return Collections.unmodifiableMap(publishedCounters);
-    }
-
-    /// Registers a listener that runs on the apply thread when a changed lock or counter is
-    /// published.
-    public void onLockChange(LockListener listener) {
-        lockListeners.add(listener);
-    }
-
-    /// Receives the names of changed locks and counters.
-    public interface LockListener {
-        void onLockChanged(String name);
-
-        void onCounterChanged(String name);
     }
 
     /// Returns whether the session is alive and has this password.
@@ -430,9 +449,15 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         return publishedSessions.values();
     }
 
-    /// Returns the number of ephemeral znodes as last published.
-    public int ephemeralCount() {
-        return publishedEphemeralCount;
+    /// Returns the number of znodes in all namespaces, as last published. The system znodes count
+    /// once.
+    public long znodeCount() {
+        return publishedZnodes.get();
+    }
+
+    /// Returns the size of the znodes' data in all namespaces, as last published.
+    public long dataBytes() {
+        return publishedDataBytes.get();
     }
 
     /// Returns the session, or `null` if it does not exist.
@@ -458,43 +483,27 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
             } else {
                 passwords.put(id, session.password);
                 publishedSessions.put(
-                        id, new SessionView(id, session.timeoutMs, session.generation));
+                        id,
+                        new SessionView(
+                                id, session.timeoutMs, session.generation, session.namespace));
             }
         }
         changedSessions.clear();
-        publishedEphemeralCount = ephemeralCount;
-        publishedHasExpirable = !expirablePaths.isEmpty();
-        List<TreeChange> changes = unpublished;
-        unpublished = new ArrayList<>();
-        if (restored) {
-            restored = false;
-            listener.onReplaced(tree);
-        } else {
-            listener.onChanged(tree, changes);
+        // The zxid of `default` tells readers of every namespace how far they are, so it comes
+        // last.
+        if (!changedNamespaces.isEmpty()) {
+            changedNamespaces.forEach(this::publish);
+            changedNamespaces.clear();
         }
-        publishLocks();
+        publish(base);
         ended.forEach(id -> endListeners.forEach(one -> one.accept(id)));
     }
 
-    private void publishLocks() {
-        for (String name : locks.takeChangedLocks()) {
-            LockView lock = locks.lock(name);
-            if (lock == null) {
-                publishedLocks.remove(name);
-            } else {
-                publishedLocks.put(name, lock);
-            }
-            lockListeners.forEach(listener -> listener.onLockChanged(name));
-        }
-        for (String name : locks.takeChangedCounters()) {
-            long value = locks.counter(name);
-            if (value == 0) {
-                publishedCounters.remove(name);
-            } else {
-                publishedCounters.put(name, value);
-            }
-            lockListeners.forEach(listener -> listener.onCounterChanged(name));
-        }
+    private void publish(NamespaceState state) {
+        ZnodeTree before = state.publishedTree();
+        publishedZnodes.addAndGet(state.tree.count() - before.count());
+        publishedDataBytes.addAndGet(state.tree.dataBytes() - before.dataBytes());
+        state.publish();
     }
 
     @Override
@@ -504,7 +513,7 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
 
     @Override
     public FrozenState frozenState() {
-        return TreeSnapshot.freeze(tree, sessions.values(), locks, filters);
+        return TreeSnapshot.freeze(sessions.values(), base, stored.values());
     }
 
     @Override
@@ -513,22 +522,18 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
         changedSessions.clear();
         changedSessions.addAll(publishedSessions.keySet());
         sessions.clear();
-        expirablePaths.clear();
-        unpublished.clear();
-        ephemeralCount = 0;
-        locks.clear();
-        filters.clear();
-        tree =
-                TreeSnapshot.read(
-                        version,
-                        section,
-                        sessions,
-                        locks,
-                        filters,
-                        (path, node) ->
-                                index(new TreeChange(TreeChange.Kind.CREATED, path, node, 0)));
+        base.clear();
+        stored.values().forEach(NamespaceState::clear);
+        changedNamespaces.addAll(stored.values());
+        stored.clear();
+        TreeSnapshot.read(
+                version,
+                section,
+                sessions,
+                base,
+                name -> stored.computeIfAbsent(name, this::namespace));
+        changedNamespaces.addAll(stored.values());
         changedSessions.addAll(sessions.keySet());
-        restored = true;
     }
 
     @Override
@@ -538,17 +543,25 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
 
     @Override
     public int writtenVersion() {
-        return filters.isEmpty() ? TreeSnapshot.WITHOUT_FILTERS : TreeSnapshot.VERSION;
+        return TreeSnapshot.versionFor(base, stored.values());
     }
 
     @Override
     public long digest() {
-        long digest = tree.digest() * 31 + tree.zxid();
+        long digest = base.tree.digest() * 31 + zxid();
         for (SessionState session : sessions.values()) {
             digest = digest * 31 + session.id;
             digest = digest * 31 + session.generation;
             digest = digest * 31 + session.timeoutMs;
+            if (!session.namespace.equals(NamespaceName.DEFAULT)) {
+                digest = digest * 31 + session.namespace.hashCode();
+            }
         }
-        return (digest * 31 + locks.digest()) * 31 + filters.digest();
+        digest = (digest * 31 + base.locks.digest()) * 31 + base.filters.digest();
+        // Without other namespaces, the digest equals that of earlier releases.
+        for (NamespaceState state : stored.values()) {
+            digest = digest * 31 + state.digest();
+        }
+        return digest;
     }
 }

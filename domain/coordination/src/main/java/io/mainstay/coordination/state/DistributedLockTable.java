@@ -2,6 +2,8 @@ package io.mainstay.coordination.state;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.coordination.api.IdAllocator;
+import io.mainstay.coordination.api.IdSpan;
 import io.mainstay.coordination.api.LockOutcome;
 import io.mainstay.coordination.api.LockOutcome.Reason;
 import io.mainstay.coordination.api.LockRequest;
@@ -50,12 +52,16 @@ final class DistributedLockTable {
 
     /// @param mayWait whether the request is queued if the lock is busy
     /// @param token the fencing token for a grant
-    LockOutcome acquire(LockRequest request, boolean mayWait, long token) {
+    /// @param quota the max number of locks
+    LockOutcome acquire(LockRequest request, boolean mayWait, long token, long quota) {
         if (!request.isValid()) {
             return new LockOutcome.Rejected(Reason.BAD_REQUEST);
         }
         LockView lock = locks.get(request.name());
         if (lock == null) {
+            if (locks.size() >= quota) {
+                return new LockOutcome.Rejected(Reason.QUOTA_EXCEEDED);
+            }
             if (locks.size() >= MAX_ENTRIES) {
                 return new LockOutcome.Rejected(Reason.TOO_MANY);
             }
@@ -203,6 +209,22 @@ final class DistributedLockTable {
             }
         }
         return true;
+    }
+
+    /// Returns whether the session holds or waits for any lock.
+    boolean hasSession(long session) {
+        return bySession.containsKey(session);
+    }
+
+    /// Returns whether this counter would be a new one beyond the quota. The counters of
+    /// [IdAllocator] do not count.
+    boolean exceedsQuota(String counter, long quota) {
+        if (counters.size() < quota || counters.containsKey(counter)) {
+            return false;
+        }
+        String prefix = IdAllocator.COUNTER_PREFIX;
+        int internal = counters.subMap(prefix, prefix + Character.MAX_VALUE).size();
+        return counters.size() - Math.min(internal, IdSpan.WORKERS + 1) >= quota;
     }
 
     private void put(LockView lock) {

@@ -1,5 +1,7 @@
 package io.mainstay.coordination.state;
 
+import io.mainstay.common.NamespaceName;
+
 import java.util.TreeSet;
 
 /// One session in the state machine.
@@ -12,6 +14,9 @@ final class SessionState {
     /// The number of connections that have owned the session. Writes from an older generation are
     /// rejected.
     int generation;
+
+    /// The namespace of the session's ephemeral znodes and locks.
+    String namespace = NamespaceName.DEFAULT;
 
     /// Paths of the session's ephemeral znodes. Rebuilt from the tree after a restore.
     final TreeSet<String> ephemerals = new TreeSet<>();

@@ -4,6 +4,7 @@ import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.coordination.tree.TreeBuilder;
+import io.mainstay.coordination.tree.TreeChange;
 import io.mainstay.coordination.tree.TreeCursor;
 import io.mainstay.coordination.tree.Znode;
 import io.mainstay.coordination.tree.ZnodeAcl;
@@ -19,47 +20,77 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /// Encodes and decodes the snapshot of a tree and its sessions.
 ///
 /// ```
 /// zxid · session count · sessions · locks and counters · filters · znode count
 ///      · znodes, parents first, siblings by name
+///      · namespace count · other namespaces
+/// namespace: name · session count · session ids · locks and counters · filters · znode count · znodes
 /// znode: depth · name · data · ACL · owner · zxids · times · versions
 /// ```
 /// An ACL is written in full at its first occurrence, and referenced by its 1-based index after
 /// that. The tree is immutable, so it can be written while the machine applies further commands.
-/// Version 1 has no locks; version 2 has no filters.
+/// Version 1 has no locks; version 2 has no filters; version 3 has only `default`.
 final class TreeSnapshot {
 
-    static final int VERSION = 3;
-
-    static final int WITHOUT_FILTERS = 2;
+    static final int VERSION = 4;
+    private static final int WITHOUT_NAMESPACES = 3;
+    private static final int WITHOUT_FILTERS = 2;
 
     private static final int CHUNK_BYTES = 64 << 10;
 
     private TreeSnapshot() {}
 
+    /// Returns the oldest version that holds this state.
+    static int versionFor(NamespaceState base, Collection<NamespaceState> others) {
+        if (!others.isEmpty()) {
+            return VERSION;
+        }
+        return base.filters.isEmpty() ? WITHOUT_FILTERS : WITHOUT_NAMESPACES;
+    }
+
     /// Serializes the mutable state now and the immutable tree later. Sessions and locks are small
     /// compared with the tree.
     static FrozenState freeze(
-            ZnodeTree tree,
             Collection<SessionState> sessions,
-            DistributedLockTable locks,
-            BloomFilterTable filters) {
+            NamespaceState base,
+            Collection<NamespaceState> others) {
         FieldWriter out = new FieldWriter(CHUNK_BYTES);
-        out.number(tree.zxid()).number(sessions.size());
+        out.number(base.tree.zxid()).number(sessions.size());
         for (SessionState session : sessions) {
             out.number(session.id)
                     .bytes(session.password)
                     .number(session.timeoutMs)
                     .number(session.generation);
         }
-        locks.write(out);
-        if (!filters.isEmpty()) {
-            filters.write(out);
+        List<FrozenState> parts = new ArrayList<>();
+        parts.add(freeze(out, base, versionFor(base, others) > WITHOUT_FILTERS));
+        if (!others.isEmpty()) {
+            ByteBuffer count = new FieldWriter(8).number(others.size()).finish();
+            parts.add(sink -> sink.write(count.duplicate()));
+            Map<String, List<SessionState>> byNamespace =
+                    sessions.stream().collect(Collectors.groupingBy(session -> session.namespace));
+            for (NamespaceState state : others) {
+                List<SessionState> own = byNamespace.getOrDefault(state.name(), List.of());
+                FieldWriter header = new FieldWriter(256).text(state.name()).number(own.size());
+                own.forEach(session -> header.number(session.id));
+                parts.add(freeze(header, state, true));
+            }
         }
+        return sink -> parts.forEach(part -> part.snapshot(sink));
+    }
+
+    /// Appends the contents of one namespace to `out`.
+    private static FrozenState freeze(FieldWriter out, NamespaceState state, boolean withFilters) {
+        state.locks.write(out);
+        if (withFilters) {
+            state.filters.write(out);
+        }
+        ZnodeTree tree = state.tree;
         ByteBuffer header = out.number(tree.count()).finish();
         return sink -> {
             sink.write(header.duplicate());
@@ -106,15 +137,15 @@ final class TreeSnapshot {
         }
     }
 
-    /// @param onZnode receives each znode, still without children, and its path; called after the
-    ///     sessions have been read
-    static ZnodeTree read(
+    /// Fills `sessions` and the namespaces, which must be empty.
+    ///
+    /// @param others returns the namespace with a given name
+    static void read(
             int version,
             ByteBuffer section,
             Map<Long, SessionState> sessions,
-            DistributedLockTable locks,
-            BloomFilterTable filters,
-            BiConsumer<String, Znode> onZnode) {
+            NamespaceState base,
+            Function<String, NamespaceState> others) {
         Check.that(
                 version >= 1 && version <= VERSION,
                 "Unsupported coordination snapshot version %d",
@@ -128,11 +159,29 @@ final class TreeSnapshot {
             int timeoutMs = (int) in.number();
             sessions.put(id, new SessionState(id, password, timeoutMs, (int) in.number()));
         }
-        if (version > 1) {
-            locks.read(in);
+        readNamespace(version, in, zxid, sessions, base);
+        for (int left = version > WITHOUT_NAMESPACES ? in.count(5) : 0; left > 0; left--) {
+            NamespaceState state = others.apply(in.text());
+            for (int ids = in.count(1); ids > 0; ids--) {
+                Check.present(sessions.get(in.number()), "A namespace has an unknown session")
+                                .namespace =
+                        state.name();
+            }
+            readNamespace(version, in, zxid, sessions, state);
         }
-        if (version > 2) {
-            filters.read(in);
+    }
+
+    private static void readNamespace(
+            int version,
+            FieldReader in,
+            long zxid,
+            Map<Long, SessionState> sessions,
+            NamespaceState state) {
+        if (version > 1) {
+            state.locks.read(in);
+        }
+        if (version > WITHOUT_FILTERS) {
+            state.filters.read(in);
         }
         TreeBuilder tree = new TreeBuilder();
         List<ZnodeAcl> acls = new ArrayList<>();
@@ -140,9 +189,11 @@ final class TreeSnapshot {
         for (int i = 0; i < count; i++) {
             int depth = (int) in.number();
             Znode node = readNode(in.text(), in, acls);
-            onZnode.accept(tree.add(depth, node), node);
+            state.index(
+                    new TreeChange(TreeChange.Kind.CREATED, tree.add(depth, node), node, 0),
+                    sessions);
         }
-        return tree.build(zxid);
+        state.tree = tree.build(zxid);
     }
 
     private static Znode readNode(String name, FieldReader in, List<ZnodeAcl> acls) {

@@ -136,6 +136,11 @@ public final class TreeEdit {
         return changed;
     }
 
+    /// Returns the number of znodes, including the root.
+    public long count() {
+        return count;
+    }
+
     /// Returns the changes that can trigger watches, in order.
     public List<TreeChange> changes() {
         return changes;

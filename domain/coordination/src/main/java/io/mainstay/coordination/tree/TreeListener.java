@@ -16,4 +16,9 @@ public interface TreeListener {
     default void onReplaced(ZnodeTree tree) {
         onChanged(tree, List.of());
     }
+
+    /// Returns the listener for the znodes of a namespace other than `default`. Any thread.
+    default TreeListener in(String namespace) {
+        return (_, _) -> {};
+    }
 }

@@ -13,6 +13,9 @@ import java.util.function.BiConsumer;
 /// @param digest the sum of the znodes' hashes, equal on every replica
 public record ZnodeTree(Znode root, long zxid, long count, long dataBytes, long digest) {
 
+    /// The number of znodes in the [#empty] tree.
+    public static final int SYSTEM_ZNODES = 4;
+
     /// Returns the initial tree of a new cluster: the root and the system znodes. They do not count
     /// as created children, so they use up no sequence numbers.
     public static ZnodeTree empty() {
@@ -26,6 +29,10 @@ public record ZnodeTree(Znode root, long zxid, long count, long dataBytes, long 
 
     private static Znode systemZnode(String path) {
         return Znode.created(ZnodePath.name(path), new byte[0], ZnodeAcl.OPEN, 0, 0, 0);
+    }
+
+    public ZnodeTree withZxid(long newZxid) {
+        return new ZnodeTree(root, newZxid, count, dataBytes, digest);
     }
 
     /// Returns the znode at exactly this path, or `null` if it does not exist or the path is

@@ -1,5 +1,6 @@
 package io.mainstay.coordination.watch;
 
+import io.mainstay.common.NamespaceName;
 import io.mainstay.coordination.tree.TreeChange;
 import io.mainstay.coordination.tree.TreeListener;
 import io.mainstay.coordination.tree.Znode;
@@ -11,7 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -23,6 +26,10 @@ import java.util.function.Predicate;
 /// same lock as the publishing thread. The watch is therefore set on exactly the tree that was
 /// read, and fires for any later change. Watchers receive an event before the tree that contains
 /// the change is published.
+///
+/// Each namespace has its own manager. All namespaces share one sequence of zxids, so a reader gets
+/// its namespace's tree with the latest zxid of any namespace. That zxid is the one of `default`,
+/// which is published last.
 ///
 /// Thread-safe.
 public final class WatchManager implements TreeListener {
@@ -37,17 +44,49 @@ public final class WatchManager implements TreeListener {
     /// The highest zxid that a client was notified of. The change may not be published yet.
     private final AtomicLong notifiedZxid = new AtomicLong();
 
+    /// The manager of `default`; `null` if this is it.
+    private final @Nullable WatchManager base;
+
+    private final Map<String, WatchManager> namespaces = new ConcurrentHashMap<>();
+
+    /// Creates the manager of `default`.
+    public WatchManager() {
+        this(null);
+    }
+
+    private WatchManager(@Nullable WatchManager base) {
+        this.base = base;
+    }
+
+    /// Returns the manager of a namespace. Call it on the manager of `default`.
+    @Override
+    public WatchManager in(String namespace) {
+        return namespace.equals(NamespaceName.DEFAULT)
+                ? this
+                : namespaces.computeIfAbsent(namespace, _ -> new WatchManager(this));
+    }
+
+    /// Reads the shared zxid first: every change up to it is then in the tree.
+    private ZnodeTree published() {
+        if (base == null) {
+            return tree;
+        }
+        long zxid = base.tree.zxid();
+        ZnodeTree current = tree;
+        return current.zxid() >= zxid ? current : current.withZxid(zxid);
+    }
+
     /// Returns the current tree. It contains every change that a client [was notified
     /// of][#markNotified].
     public ZnodeTree tree() {
         long minZxid = notifiedZxid.get();
-        ZnodeTree current = tree;
+        ZnodeTree current = published();
         if (current.zxid() >= minZxid) {
             return current;
         }
         // The thread that fires the watches publishes the tree before it releases the lock.
         synchronized (lock) {
-            return tree;
+            return published();
         }
     }
 
@@ -175,7 +214,7 @@ public final class WatchManager implements TreeListener {
             boolean watchIfAbsent,
             Predicate<Znode> canRead) {
         synchronized (lock) {
-            ZnodeTree current = tree;
+            ZnodeTree current = published();
             Znode node = current.find(path);
             if (node == null ? watchIfAbsent : canRead.test(node)) {
                 table.add(path, watcher, kind);
@@ -191,7 +230,7 @@ public final class WatchManager implements TreeListener {
     public ZnodeTree add(String path, WatchKind kind, ZnodeWatcher watcher) {
         synchronized (lock) {
             table.add(path, watcher, kind);
-            return tree;
+            return published();
         }
     }
 
@@ -216,7 +255,7 @@ public final class WatchManager implements TreeListener {
     public ZnodeTree restoreWatches(
             ResumedWatches resumed, ZnodeWatcher watcher, Predicate<Znode> canRead) {
         synchronized (lock) {
-            ZnodeTree current = tree;
+            ZnodeTree current = published();
             for (String path : resumed.data) {
                 Znode node = current.find(path);
                 if (node == null) {

@@ -10,8 +10,8 @@ import java.util.List;
 
 class SessionExpiryClockTest {
 
-    private static final SessionView ONE = new SessionView(1, 4_000, 1);
-    private static final SessionView TWO = new SessionView(2, 4_000, 1);
+    private static final SessionView ONE = new SessionView(1, 4_000, 1, "default");
+    private static final SessionView TWO = new SessionView(2, 4_000, 1, "default");
     private final SessionExpiryClock clock = new SessionExpiryClock();
 
     private List<SessionView> expiredAt(long ms) {

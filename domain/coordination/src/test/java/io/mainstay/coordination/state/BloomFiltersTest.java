@@ -29,14 +29,21 @@ class BloomFiltersTest {
         SplittableRandom random = new SplittableRandom(1);
         long[] hashes = random.longs(KEYS).toArray();
         assertThat(apply(new AddToFilter("products", KEYS, hashes))).isEqualTo((long) KEYS);
-        assertThat(Arrays.stream(hashes).allMatch(hash -> machine.mightContain("products", hash)))
+        assertThat(
+                        Arrays.stream(hashes)
+                                .allMatch(
+                                        hash ->
+                                                machine.defaultNamespace()
+                                                        .mightContain("products", hash)))
                 .isTrue();
         long wrong =
-                random.longs(KEYS).filter(hash -> machine.mightContain("products", hash)).count();
+                random.longs(KEYS)
+                        .filter(hash -> machine.defaultNamespace().mightContain("products", hash))
+                        .count();
         assertThat(wrong).isLessThan(KEYS / 50);
-        assertThat(machine.mightContain("others", hashes[0])).isFalse();
+        assertThat(machine.defaultNamespace().mightContain("others", hashes[0])).isFalse();
         assertThat(apply(new RemoveFilter("products"))).isEqualTo(true);
-        assertThat(machine.mightContain("products", hashes[0])).isFalse();
+        assertThat(machine.defaultNamespace().mightContain("products", hashes[0])).isFalse();
         assertThat(apply(new RemoveFilter("products"))).isEqualTo(false);
     }
 

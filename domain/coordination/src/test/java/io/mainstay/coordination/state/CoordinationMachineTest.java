@@ -169,10 +169,11 @@ class CoordinationMachineTest {
                         new ZnodeChange.Create(
                                 "/u", null, MachineTestSession.OPEN, CreateMode.TTL, 0)),
                 CoordinationError.BAD_ARGUMENTS);
-        assertThat(machine.findExpired(1_500, true, "", 9)).isEmpty();
+        assertThat(machine.defaultNamespace().findExpired(1_500, true, "", 9)).isEmpty();
         ann.create("/c/x", CreateMode.PERSISTENT);
         ann.writeOne(new ZnodeChange.Delete("/c/x", -1));
-        assertThat(machine.findExpired(1_501, true, "", 9)).containsExactly("/c", "/t");
+        assertThat(machine.defaultNamespace().findExpired(1_501, true, "", 9))
+                .containsExactly("/c", "/t");
         ann.create("/t/child", CreateMode.PERSISTENT);
         MachineTestSession.apply(
                 machine, 1_600, new CoordinationCommand.Sweep(List.of("/c", "/t", "/none")));

@@ -55,10 +55,16 @@ class CoordinationSimulationTest {
 
         @Override
         public Command command(int group, long number, RandomGenerator random) {
+            CoordinationCommand command = command(random);
+            if (random.nextInt(3) == 0) {
+                command =
+                        new CoordinationCommand.InNamespace(
+                                command, "team" + random.nextInt(2), 2 + random.nextInt(8));
+            }
             return new Command(
                     MachineId.COORDINATION,
                     CoordinationCommandCodec.LEVEL,
-                    CoordinationCommandCodec.encode(command(random)));
+                    CoordinationCommandCodec.encode(command));
         }
 
         private static long session(RandomGenerator random) {
@@ -126,7 +132,7 @@ class CoordinationSimulationTest {
                                         "%s outlived its session",
                                         path));
             }
-            machine.locks().values().forEach(this::checkLock);
+            machine.defaultNamespace().locks().values().forEach(this::checkLock);
         }
 
         private void checkLock(LockView lock) {

@@ -46,7 +46,7 @@ class DistributedLocksTest {
 
     private long token(MachineTestSession client, String name) {
         machine.publish(0);
-        LockView lock = machine.locks().get(name);
+        LockView lock = machine.defaultNamespace().locks().get(name);
         Holder has = lock == null ? null : lock.findHolder(client.session.session(), "one");
         return has == null ? 0 : has.token();
     }
@@ -64,7 +64,7 @@ class DistributedLocksTest {
         assertThat(token(cid, "a")).isGreaterThan(second);
         release(cid, "a");
         machine.publish(0);
-        assertThat(machine.locks()).isEmpty();
+        assertThat(machine.defaultNamespace().locks()).isEmpty();
         assertThat(release(cid, "a")).isEqualTo(new LockOutcome.NotHeld());
     }
 
@@ -159,6 +159,6 @@ class DistributedLocksTest {
                                 machine, 0, new CoordinationCommand.AddToCounter("c", -3)))
                 .isEqualTo(0L);
         machine.publish(0);
-        assertThat(machine.counters()).isEmpty();
+        assertThat(machine.defaultNamespace().counters()).isEmpty();
     }
 }

@@ -79,8 +79,8 @@ class ImportTest {
         CoordinationMachine restored = new CoordinationMachine((tree, changes) -> {});
         restored.restore(machine.writtenVersion(), snapshot.flip());
         assertThat(restored.digest()).isEqualTo(machine.digest());
-        assertThat(machine.findExpired(100, true, "", 9))
+        assertThat(machine.defaultNamespace().findExpired(100, true, "", 9))
                 .containsExactly("/becomes", "/ttl")
-                .isEqualTo(restored.findExpired(100, true, "", 9));
+                .isEqualTo(restored.defaultNamespace().findExpired(100, true, "", 9));
     }
 }

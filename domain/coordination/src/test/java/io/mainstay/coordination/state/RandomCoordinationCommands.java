@@ -36,7 +36,8 @@ final class RandomCoordinationCommands {
             return new CoordinationCommand.CloseSession(session.id(), session.generation());
         }
         if (dice == 1) {
-            return new CoordinationCommand.Sweep(machine.findExpired(step, true, "", 10));
+            return new CoordinationCommand.Sweep(
+                    machine.defaultNamespace().findExpired(step, true, "", 10));
         }
         if (dice == 2) {
             return imported(random, step);

@@ -13,6 +13,11 @@ public interface HalfMessageStore {
     HalfMessageStore NONE =
             new HalfMessageStore() {
                 @Override
+                public HalfMessageStore in(String namespace) {
+                    return this;
+                }
+
+                @Override
                 public void prepare(PreparedMessage prepared, Consumer<Boolean> done) {
                     done.accept(false);
                 }
@@ -26,7 +31,10 @@ public interface HalfMessageStore {
     /// The maximum size of a half message with its properties. Half messages are kept in memory.
     int MAX_BYTES = 512 << 10;
 
-    /// @param id unique in the cluster
+    /// Returns the store for the publishers whose home is this namespace. Each has its own ids.
+    HalfMessageStore in(String namespace);
+
+    /// @param id unique in the namespace
     /// @param user the publishing user
     /// @param checkQueue the queue that receives check-back requests for the publisher's group
     record PreparedMessage(

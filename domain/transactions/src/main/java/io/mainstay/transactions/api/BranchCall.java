@@ -4,6 +4,8 @@ import java.util.SortedMap;
 
 /// A call to a branch (one service's part of a global transaction), requested by the state machine.
 ///
+/// @param namespace the namespace of the transaction, in which the target is resolved
+/// @param gid the gid as the client knows it
 /// @param number the transaction's number in its raft group
 /// @param branch the branch id; `00` for [BranchOperation#CHECK]
 /// @param payload the branch's payload; for a workflow's [BranchOperation#CHECK], the data that the
@@ -12,6 +14,7 @@ import java.util.SortedMap;
 /// @param attempt starts at 1
 /// @param requestMs the call's timeout
 public record BranchCall(
+        String namespace,
         String gid,
         long number,
         TransactionMode mode,

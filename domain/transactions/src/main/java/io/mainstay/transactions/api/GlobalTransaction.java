@@ -45,6 +45,24 @@ public record GlobalTransaction(
     /// @param action such as `retry`, `compensate`, `skip 01` or `stop`
     public record AuditEntry(long atMs, String user, String action, String reason) {}
 
+    public GlobalTransaction withGid(String newGid) {
+        return new GlobalTransaction(
+                newGid,
+                number,
+                mode,
+                status,
+                policy,
+                check,
+                note,
+                user,
+                branches,
+                reason,
+                auditEntries,
+                createdMs,
+                changedMs,
+                dueMs);
+    }
+
     /// Returns a copy with the given branches.
     public GlobalTransaction withBranches(List<TransactionBranch> newBranches) {
         return new GlobalTransaction(

@@ -13,7 +13,12 @@ import java.util.function.Supplier;
 ///
 /// Requests are idempotent, because a gid (global transaction id) identifies one transaction.
 /// `done` is called once, on any thread, when the change is durable. Thread-safe and non-blocking.
+///
+/// An instance works in one namespace, which has its own gids, jobs, topics and discrepancies.
 public interface GlobalTransactionCoordinator {
+
+    /// Returns the coordinator for another namespace.
+    GlobalTransactionCoordinator in(String namespace);
 
     /// Returns a unique global transaction id (gid).
     String newGid();
@@ -125,7 +130,11 @@ public interface GlobalTransactionCoordinator {
     ///     millisecond with a greater gid; see [Position]
     List<GlobalTransaction> list(Predicate<GlobalTransaction> filter, Position before, int limit);
 
+    /// Returns the stats of all namespaces together.
     Stats stats();
+
+    /// Returns the number of this namespace's unfinished transactions.
+    long openCount();
 
     /// Compares a service's report with this node's view of the log.
     ///

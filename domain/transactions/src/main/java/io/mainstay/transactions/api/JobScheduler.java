@@ -15,8 +15,11 @@ public interface JobScheduler {
     int MAX_JOBS = 10_000;
     int MAX_PAYLOAD_CHARS = 64 << 10;
 
-    /// Returns all jobs, sorted by name.
+    /// Returns the namespace's jobs, sorted by name.
     List<ScheduledJob> all();
+
+    /// Returns the number of jobs in all namespaces.
+    int totalCount();
 
     /// Creates a job, or replaces the one with the same name. The scheduler sets `nextMs`, `lastMs`
     /// and `lastGid`.

@@ -1,5 +1,11 @@
 package io.mainstay.transactions.api;
 
+import io.mainstay.common.NamespaceName;
+import io.mainstay.messaging.api.ExchangeView;
+import io.mainstay.messaging.api.TopologyView;
+import io.mainstay.messaging.api.TopologyView.Operation;
+import io.mainstay.messaging.api.VhostView;
+
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -25,8 +31,17 @@ public record QueueAddress(String vhost, String exchange, String routingKey) {
                 || target.startsWith(MESSAGE_SCHEME + SCHEME_SEPARATOR);
     }
 
-    /// @throws IllegalArgumentException with a message for the client, if the address is malformed
+    /// Parses an address in the namespace `default`.
     public static QueueAddress parse(String target) {
+        return parse(target, NamespaceName.DEFAULT);
+    }
+
+    /// Parses an address. Without `vhost` it is in the virtual host that has the namespace's name,
+    /// or in `/` for `default`.
+    ///
+    /// @throws IllegalArgumentException with a message for the client, if the address is malformed
+    public static QueueAddress parse(String target, String namespace) {
+        String ownVhost = namespace.equals(NamespaceName.DEFAULT) ? "/" : namespace;
         String rest =
                 target.substring(target.indexOf(SCHEME_SEPARATOR) + SCHEME_SEPARATOR.length());
         int query = rest.indexOf('?');
@@ -39,7 +54,7 @@ public record QueueAddress(String vhost, String exchange, String routingKey) {
                             .formatted(target));
         }
         return new QueueAddress(
-                vhost.isEmpty() ? "/" : percentDecode(vhost.substring(VHOST.length())),
+                vhost.isEmpty() ? ownVhost : percentDecode(vhost.substring(VHOST.length())),
                 percentDecode(path.substring(0, slash)),
                 percentDecode(path.substring(slash + 1)));
     }
@@ -71,5 +86,21 @@ public record QueueAddress(String vhost, String exchange, String routingKey) {
                 ? "queue '%s' of virtual host '%s'".formatted(routingKey, vhost)
                 : "exchange '%s' of virtual host '%s' with routing key '%s'"
                         .formatted(exchange, vhost, routingKey);
+    }
+
+    /// Returns the name of the exchange in permission checks, where RabbitMQ names the default one.
+    public String permissionName() {
+        return exchange.isEmpty() ? "amq.default" : exchange;
+    }
+
+    /// Returns whether the user's permissions in the virtual host allow publishing here. Topic
+    /// permissions apply to topic exchanges only.
+    public boolean isWritableBy(String user, TopologyView view) {
+        VhostView host = view.vhost(vhost);
+        ExchangeView found = host == null ? null : host.exchange(exchange);
+        return view.isPermitted(user, vhost, Operation.WRITE, permissionName())
+                && ((found != null && found.routing() != ExchangeView.Routing.TOPIC)
+                        || view.isTopicPermitted(
+                                user, vhost, exchange, Operation.WRITE, routingKey));
     }
 }

@@ -7,7 +7,12 @@ import java.util.function.Consumer;
 ///
 /// The locks of a database are stored in one raft group, so they exclude the transactions of all
 /// raft groups. Thread-safe and non-blocking.
+///
+/// An instance works in one namespace. Its locks do not exclude those of another namespace.
 public interface RowLocks {
+
+    /// Returns the locks of another namespace.
+    RowLocks in(String namespace);
 
     /// Locks all rows for the transaction, or none. The transaction keeps the locks that it already
     /// holds.
@@ -28,7 +33,7 @@ public interface RowLocks {
     /// @param done also receives `false` if the check fails
     void checkLockable(String database, String gid, List<String> rows, Consumer<Boolean> done);
 
-    /// Returns the number of locked rows on this node.
+    /// Returns the number of locked rows on this node, in all namespaces.
     long lockedRowCount();
 
     /// The outcome of a lock request.

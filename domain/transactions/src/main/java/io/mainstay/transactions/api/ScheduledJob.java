@@ -27,4 +27,9 @@ public record ScheduledJob(
     public ScheduledJob withLastRun(long dueMs, String gid, long next) {
         return new ScheduledJob(name, schedule, zone, target, payload, user, next, dueMs, gid);
     }
+
+    public ScheduledJob withName(String newName) {
+        return new ScheduledJob(
+                newName, schedule, zone, target, payload, user, nextMs, lastMs, lastGid);
+    }
 }

@@ -27,4 +27,8 @@ public record TransactionDraft(
     public TransactionDraft withBranches(List<TransactionBranch> newBranches) {
         return new TransactionDraft(gid, mode, policy, checkTarget, note, user, newBranches);
     }
+
+    public TransactionDraft withGid(String newGid) {
+        return new TransactionDraft(newGid, mode, policy, checkTarget, note, user, branches);
+    }
 }

@@ -28,6 +28,11 @@ public record HalfMessageTransactions(GlobalTransactionCoordinator transactions)
     private static final String BRANCH = "01";
 
     @Override
+    public HalfMessageStore in(String namespace) {
+        return new HalfMessageTransactions(transactions.in(namespace));
+    }
+
+    @Override
     public void prepare(PreparedMessage held, Consumer<Boolean> done) {
         ComposedMessage message = held.message();
         String target =

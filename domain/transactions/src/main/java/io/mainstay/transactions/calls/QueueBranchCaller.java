@@ -1,5 +1,6 @@
 package io.mainstay.transactions.calls;
 
+import io.mainstay.common.QualifiedName;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.Messaging;
@@ -91,7 +92,7 @@ public final class QueueBranchCaller implements BranchCaller, AutoCloseable {
     public void call(BranchCall call, Consumer<CallResult> done) {
         thread.submit(
                 () -> {
-                    QueueAddress address = QueueAddress.parse(call.target());
+                    QueueAddress address = QueueAddress.parse(call.target(), call.namespace());
                     if (call.op() == BranchOperation.CHECK) {
                         sendCheck(call, done);
                     } else if (call.target().startsWith(QueueAddress.MESSAGE_SCHEME)) {
@@ -130,7 +131,8 @@ public final class QueueBranchCaller implements BranchCaller, AutoCloseable {
                         Property.MESSAGE_ID,
                         // Hashed, because a gid may be too long for a message id.
                         UUID.nameUUIDFromBytes(
-                                        (call.gid() + " " + id).getBytes(StandardCharsets.UTF_8))
+                                        (QualifiedName.of(call.namespace(), call.gid()) + " " + id)
+                                                .getBytes(StandardCharsets.UTF_8))
                                 .toString())
                 .withHeaders(headers.with("gid", call.gid()).with("op", operationName(call)));
     }
@@ -157,7 +159,7 @@ public final class QueueBranchCaller implements BranchCaller, AutoCloseable {
             String body,
             long ttlMs,
             Consumer<CallResult> done) {
-        QueueAddress address = QueueAddress.parse(call.target());
+        QueueAddress address = QueueAddress.parse(call.target(), call.namespace());
         publish(
                 address,
                 new ComposedMessage(
@@ -208,7 +210,7 @@ public final class QueueBranchCaller implements BranchCaller, AutoCloseable {
     /// Publishes a check request. Without a reply in time the result is unknown, and the check is
     /// retried.
     private void sendCheck(BranchCall call, Consumer<CallResult> done) {
-        String vhost = QueueAddress.parse(call.target()).vhost();
+        String vhost = QueueAddress.parse(call.target(), call.namespace()).vhost();
         CheckReplyQueue replyQueue =
                 replyQueues.computeIfAbsent(
                         vhost,

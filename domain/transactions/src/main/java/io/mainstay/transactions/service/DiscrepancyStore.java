@@ -35,7 +35,16 @@ final class DiscrepancyStore {
     ///     report stores it
     void replace(String service, List<TransactionDiscrepancy> found, Runnable done) {
         List<TransactionDiscrepancy> stored =
-                found.subList(0, Math.min(DiscrepancyMachine.MAX_PER_SERVICE, found.size()));
+                found.stream()
+                        .limit(DiscrepancyMachine.MAX_PER_SERVICE)
+                        .map(
+                                each ->
+                                        new TransactionDiscrepancy(
+                                                service,
+                                                each.gid(),
+                                                each.branch(),
+                                                each.description()))
+                        .toList();
         DiscrepancyCommand command = new DiscrepancyCommand(service, stored);
         var replica = table.local(GROUP);
         if (replica != null && isStored(command, replica.machine().all())) {
@@ -56,6 +65,7 @@ final class DiscrepancyStore {
     }
 
     /// Returns the discrepancies from the latest report of every service, from the local replica.
+    /// Their service names are [QualifiedName]s.
     List<TransactionDiscrepancy> all() {
         return table.locals().stream()
                 .flatMap(replica -> replica.machine().all().stream())

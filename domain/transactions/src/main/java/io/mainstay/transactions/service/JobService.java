@@ -1,5 +1,7 @@
 package io.mainstay.transactions.service;
 
+import io.mainstay.common.NamespaceQuota;
+import io.mainstay.common.QualifiedName;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.EncodedCommand;
@@ -11,6 +13,7 @@ import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.JobOutcome;
 import io.mainstay.transactions.api.JobScheduler;
 import io.mainstay.transactions.api.ScheduledJob;
+import io.mainstay.transactions.api.SubmitOptions;
 import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDraft;
 import io.mainstay.transactions.api.TransactionMode;
@@ -27,9 +30,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/// Implements [JobScheduler] on top of [ScheduledJobMachine]. The leader of its raft group submits
+/// Stores the jobs of all namespaces in [ScheduledJobMachine], under [QualifiedName]s.
+/// The leader of its raft group submits
 /// each due job as a transaction, and then records the run in the log.
-final class JobService implements JobScheduler {
+final class JobService {
 
     private static final Logger LOG = LoggerFactory.getLogger(JobService.class);
     private static final int GROUP = GroupKind.DATA.id(1);
@@ -39,6 +43,7 @@ final class JobService implements JobScheduler {
 
     private final TransactionService transactions;
     private final Clock clock;
+    private volatile NamespaceQuota quota = NamespaceQuota.Lookup.NONE.of("jobs");
     private final ReplicatedService<ScheduledJobMachine, JobOutcome> service =
             ReplicatedService.builder(
                             MachineId.JOBS,
@@ -50,6 +55,10 @@ final class JobService implements JobScheduler {
     JobService(TransactionService transactions, Clock clock) {
         this.transactions = transactions;
         this.clock = clock;
+    }
+
+    void setQuota(NamespaceQuota newQuota) {
+        quota = newQuota;
     }
 
     ReplicatedService<?, ?> service() {
@@ -65,8 +74,7 @@ final class JobService implements JobScheduler {
                 });
     }
 
-    @Override
-    public List<ScheduledJob> all() {
+    List<ScheduledJob> all() {
         var replica = service.local(GROUP);
         return replica == null ? List.of() : replica.machine().all();
     }
@@ -76,21 +84,20 @@ final class JobService implements JobScheduler {
         return replica == null ? clock.wallMs() : replica.group().timeMs();
     }
 
-    @Override
-    public void put(ScheduledJob job, Consumer<JobOutcome> done) {
-        if (!NAME.matcher(job.name()).matches()) {
+    void put(ScheduledJob job, Consumer<JobOutcome> done) {
+        if (!NAME.matcher(QualifiedName.nameOf(job.name())).matches()) {
             done.accept(
                     new JobOutcome.Rejected(
                             false,
                             "Invalid job name: it must have 1 to 80 characters from A-Z, a-z, 0-9, '.', '_' and '-'"));
             return;
         }
-        if (job.payload().length() > MAX_PAYLOAD_CHARS) {
+        if (job.payload().length() > JobScheduler.MAX_PAYLOAD_CHARS) {
             done.accept(
                     new JobOutcome.Rejected(
                             false,
                             "Job payload is too long: the limit is %d characters"
-                                    .formatted(MAX_PAYLOAD_CHARS)));
+                                    .formatted(JobScheduler.MAX_PAYLOAD_CHARS)));
             return;
         }
         long next;
@@ -111,11 +118,53 @@ final class JobService implements JobScheduler {
                             false, problem.orElse("The job needs a target address")));
             return;
         }
+        String namespace = QualifiedName.namespaceOf(job.name());
+        long limit = quota.limit(namespace);
+        if (limit != NamespaceQuota.UNLIMITED && isNewBeyond(limit, namespace, job.name())) {
+            done.accept(new JobOutcome.Rejected(false, quota.exceededMessage(namespace)));
+            return;
+        }
         submit(new ScheduledJobCommand.Put(job.withLastRun(0, "", next)), false, done);
     }
 
-    @Override
-    public void remove(String name, Consumer<JobOutcome> done) {
+    private boolean isNewBeyond(long limit, String namespace, String name) {
+        List<String> names =
+                all().stream()
+                        .map(ScheduledJob::name)
+                        .filter(each -> QualifiedName.isIn(namespace, each))
+                        .toList();
+        return names.size() >= limit && !names.contains(name);
+    }
+
+    /// Returns the jobs of one namespace, under the names that its clients use.
+    JobScheduler in(String namespace) {
+        return new JobScheduler() {
+            @Override
+            public List<ScheduledJob> all() {
+                return JobService.this.all().stream()
+                        .filter(job -> QualifiedName.isIn(namespace, job.name()))
+                        .map(job -> job.withName(QualifiedName.nameOf(job.name())))
+                        .toList();
+            }
+
+            @Override
+            public int totalCount() {
+                return JobService.this.all().size();
+            }
+
+            @Override
+            public void put(ScheduledJob job, Consumer<JobOutcome> done) {
+                JobService.this.put(job.withName(StoredNames.of(namespace, job.name())), done);
+            }
+
+            @Override
+            public void remove(String name, Consumer<JobOutcome> done) {
+                JobService.this.remove(StoredNames.of(namespace, name), done);
+            }
+        };
+    }
+
+    void remove(String name, Consumer<JobOutcome> done) {
         submit(new ScheduledJobCommand.Remove(name), true, done);
     }
 
@@ -141,11 +190,11 @@ final class JobService implements JobScheduler {
                         BranchLeg.to(job.target()),
                         BranchLeg.to(""));
         return new TransactionDraft(
-                gid,
+                QualifiedName.of(QualifiedName.namespaceOf(job.name()), gid),
                 TransactionMode.MESSAGE,
                 transactions.defaultPolicy().withoutTimeout(),
                 "",
-                "job " + job.name(),
+                "job " + QualifiedName.nameOf(job.name()),
                 job.user(),
                 List.of(call));
     }
@@ -162,12 +211,17 @@ final class JobService implements JobScheduler {
     /// Starts one run. The gid is deterministic, so a repeated submit is harmless. All runs missed
     /// during an outage collapse into one.
     private void fire(ScheduledJob job, long nowMs) {
-        String gid = "job-%s-%d".formatted(job.name(), job.nextMs());
+        String gid = "job-%s-%d".formatted(QualifiedName.nameOf(job.name()), job.nextMs());
         transactions.submit(
                 draft(job, gid),
+                SubmitOptions.NONE,
                 outcome -> {
                     if (outcome instanceof TransactionOutcome.Rejected rejected) {
-                        LOG.warn("Cannot start job {} now: {}", job.name(), rejected.message());
+                        LOG.warn(
+                                "Cannot start job {} in namespace {} now: {}",
+                                QualifiedName.nameOf(job.name()),
+                                QualifiedName.namespaceOf(job.name()),
+                                rejected.message());
                     } else if (!(outcome instanceof TransactionOutcome.Unknown)) {
                         long next = JobSchedule.parse(job.schedule(), job.zone()).next(nowMs);
                         submit(

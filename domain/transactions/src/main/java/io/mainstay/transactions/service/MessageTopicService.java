@@ -1,5 +1,6 @@
 package io.mainstay.transactions.service;
 
+import io.mainstay.common.QualifiedName;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.EncodedCommand;
@@ -29,12 +30,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Implements [MessageTopics] on top of [MessageTopicMachine]. Also expands a message to a topic
+/// Stores the topics of all namespaces in [MessageTopicMachine], under [QualifiedName]s.
+/// Also expands a message to a topic
 /// into one branch per subscriber.
-final class MessageTopicService implements MessageTopics {
+final class MessageTopicService {
 
-    private static final String PREFIX = SCHEME + "://";
-    private static final String BYTES_PREFIX = BYTES_SCHEME + "://";
+    private static final String PREFIX = MessageTopics.SCHEME + "://";
+    private static final String BYTES_PREFIX = MessageTopics.BYTES_SCHEME + "://";
 
     private static final int GROUP = GroupKind.DATA.id(1);
 
@@ -56,8 +58,7 @@ final class MessageTopicService implements MessageTopics {
         return table;
     }
 
-    @Override
-    public List<MessageTopic> all() {
+    List<MessageTopic> all() {
         var replica = table.local(GROUP);
         return replica == null ? List.of() : replica.machine().all();
     }
@@ -74,10 +75,10 @@ final class MessageTopicService implements MessageTopics {
                                         MessageTopicOutcome.Unknown::new)));
     }
 
-    @Override
-    public void subscribe(
+    void subscribe(
             String topic, String address, String remark, Consumer<MessageTopicOutcome> done) {
-        Optional<String> problem = validateSubscription(topic, address, remark);
+        Optional<String> problem =
+                validateSubscription(QualifiedName.nameOf(topic), address, remark);
         if (problem.isPresent()) {
             done.accept(new Rejected(false, problem.get()));
         } else {
@@ -101,24 +102,62 @@ final class MessageTopicService implements MessageTopics {
                     "Invalid subscriber address: it must have 1 to %d characters"
                             .formatted(TransactionLimits.MAX_TARGET_LENGTH));
         }
-        return remark.length() > MAX_REMARK_LENGTH
+        return remark.length() > MessageTopics.MAX_REMARK_LENGTH
                 ? Optional.of(
                         "Remark is too long: the limit is %d characters"
-                                .formatted(MAX_REMARK_LENGTH))
+                                .formatted(MessageTopics.MAX_REMARK_LENGTH))
                 : callers.validateTarget(address);
     }
 
-    @Override
-    public void unsubscribe(String topic, String address, Consumer<MessageTopicOutcome> done) {
+    void unsubscribe(String topic, String address, Consumer<MessageTopicOutcome> done) {
         submit(
                 MessageTopicCommand.encode(new MessageTopicCommand.Unsubscribe(topic, address)),
                 true,
                 done);
     }
 
-    @Override
-    public void delete(String topic, Consumer<MessageTopicOutcome> done) {
+    void delete(String topic, Consumer<MessageTopicOutcome> done) {
         submit(MessageTopicCommand.encode(new MessageTopicCommand.Delete(topic)), true, done);
+    }
+
+    private static MessageTopic toClient(MessageTopic stored) {
+        return new MessageTopic(
+                QualifiedName.nameOf(stored.name()), stored.version(), stored.subscribers());
+    }
+
+    /// Returns the topics of one namespace, under the names that its clients use.
+    MessageTopics in(String namespace) {
+        return new MessageTopics() {
+            @Override
+            public List<MessageTopic> all() {
+                return MessageTopicService.this.all().stream()
+                        .filter(topic -> QualifiedName.isIn(namespace, topic.name()))
+                        .map(MessageTopicService::toClient)
+                        .toList();
+            }
+
+            @Override
+            public void subscribe(
+                    String topic,
+                    String address,
+                    String remark,
+                    Consumer<MessageTopicOutcome> done) {
+                MessageTopicService.this.subscribe(
+                        StoredNames.of(namespace, topic), address, remark, done);
+            }
+
+            @Override
+            public void unsubscribe(
+                    String topic, String address, Consumer<MessageTopicOutcome> done) {
+                MessageTopicService.this.unsubscribe(
+                        StoredNames.of(namespace, topic), address, done);
+            }
+
+            @Override
+            public void delete(String topic, Consumer<MessageTopicOutcome> done) {
+                MessageTopicService.this.delete(StoredNames.of(namespace, topic), done);
+            }
+        };
     }
 
     private static boolean isTopic(TransactionBranch branch) {
@@ -143,7 +182,11 @@ final class MessageTopicService implements MessageTopics {
         List<String> names =
                 draft.branches().stream()
                         .filter(MessageTopicService::isTopic)
-                        .map(branch -> nameOf(branch.forward().target()))
+                        .map(
+                                branch ->
+                                        StoredNames.of(
+                                                QualifiedName.namespaceOf(draft.gid()),
+                                                nameOf(branch.forward().target())))
                         .toList();
         table.read(
                 GROUP,
@@ -158,7 +201,12 @@ final class MessageTopicService implements MessageTopics {
                     }
                     TransactionDraft expanded;
                     try {
-                        expanded = withSubscribers(draft, topics);
+                        expanded =
+                                withSubscribers(
+                                        draft,
+                                        topics.stream()
+                                                .map(MessageTopicService::toClient)
+                                                .toList());
                     } catch (IllegalArgumentException invalid) {
                         onRejected.accept(
                                 new TransactionOutcome.Rejected(

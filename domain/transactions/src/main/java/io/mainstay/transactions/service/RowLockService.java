@@ -6,7 +6,7 @@ import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.LeaderContext;
 import io.mainstay.kernel.runtime.ReplicatedService;
-import io.mainstay.transactions.api.RowLocks;
+import io.mainstay.transactions.api.RowLocks.LockOutcome;
 import io.mainstay.transactions.api.RowLocks.LockOutcome.Granted;
 import io.mainstay.transactions.api.RowLocks.LockOutcome.Unavailable;
 import io.mainstay.transactions.lock.command.RowLockCommand;
@@ -20,8 +20,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Implements [RowLocks] on top of the [RowLockMachine] in each data raft group.
-final class RowLockService implements RowLocks {
+/// Stores the row locks of all namespaces in the [RowLockMachine] of each data raft group. Its
+/// databases and gids are qualified names; see [NamespaceRowLocks].
+final class RowLockService {
 
     /// The maximum size of the row names in one command, unless it has only one row.
     private static final int MAX_COMMAND_BYTES = 512 << 10;
@@ -84,9 +85,7 @@ final class RowLockService implements RowLocks {
                 result -> done.accept(result.orElse(Unavailable::new, Unavailable::new)));
     }
 
-    @Override
-    public void acquire(
-            String database, String gid, List<String> rows, Consumer<LockOutcome> done) {
+    void acquire(String database, String gid, List<String> rows, Consumer<LockOutcome> done) {
         long chars =
                 service.locals().stream().mapToLong(each -> each.machine().nameChars()).sum()
                         + rows.stream().mapToLong(String::length).sum();
@@ -130,8 +129,7 @@ final class RowLockService implements RowLocks {
                 });
     }
 
-    @Override
-    public void release(String database, String gid, List<String> rows) {
+    void release(String database, String gid, List<String> rows) {
         if (rows.isEmpty()) {
             submit(new Release(database, gid, rows), _ -> {});
         } else {
@@ -163,9 +161,7 @@ final class RowLockService implements RowLocks {
         return rows.size();
     }
 
-    @Override
-    public void checkLockable(
-            String database, String gid, List<String> rows, Consumer<Boolean> done) {
+    void checkLockable(String database, String gid, List<String> rows, Consumer<Boolean> done) {
         service.read(
                 groupOf(database),
                 TransactionQueries.IS_LOCKABLE,
@@ -173,8 +169,7 @@ final class RowLockService implements RowLocks {
                 result -> done.accept(result.orElse(false)));
     }
 
-    @Override
-    public long lockedRowCount() {
+    long lockedRowCount() {
         return service.locals().stream().mapToLong(each -> each.machine().all().size()).sum();
     }
 }

@@ -1,7 +1,6 @@
 package io.mainstay.transactions.service;
 
 import io.mainstay.kernel.runtime.Result;
-import io.mainstay.transactions.api.RowLocks;
 import io.mainstay.transactions.lock.state.RowLockMachine;
 
 import java.util.Collections;
@@ -26,7 +25,7 @@ final class StaleLockReleaser {
 
     private final RowLockMachine machine;
     private final BiConsumer<List<String>, Consumer<Result<Set<String>>>> findNeedingLocks;
-    private final RowLocks locks;
+    private final RowLockService locks;
 
     /// Owners that no longer needed their locks at the previous check.
     private volatile Set<String> staleOwners = Set.of();
@@ -37,7 +36,7 @@ final class StaleLockReleaser {
     StaleLockReleaser(
             RowLockMachine machine,
             BiConsumer<List<String>, Consumer<Result<Set<String>>>> findNeedingLocks,
-            RowLocks locks) {
+            RowLockService locks) {
         this.machine = machine;
         this.findNeedingLocks = findNeedingLocks;
         this.locks = locks;

@@ -2,6 +2,8 @@ package io.mainstay.transactions.service;
 
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.MetricRegistry.Metric;
+import io.mainstay.common.NamespaceName;
+import io.mainstay.common.NamespaceQuota;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
@@ -83,9 +85,14 @@ public final class TransactionDomain implements Domain {
     public void start(RaftGroups groups) {
         ServiceRuntime runtime = context.services().get(ServiceRuntime.class);
         services.forEach(service -> service.start(runtime));
-        transactions.start(runtime, groups.nodeId());
-        context.services().register(GlobalTransactionCoordinator.class, transactions);
-        context.services().register(RowLocks.class, locks);
+        transactions.start(
+                runtime, groups.nodeId(), context.services().get(NamespaceQuota.Lookup.class));
+        context.services()
+                .register(
+                        GlobalTransactionCoordinator.class,
+                        new NamespaceCoordinator(transactions, NamespaceName.DEFAULT));
+        context.services()
+                .register(RowLocks.class, new NamespaceRowLocks(locks, NamespaceName.DEFAULT));
         context.services()
                 .find(Messaging.class)
                 .ifPresent(messaging -> startQueueBranches(messaging, runtime));
@@ -103,7 +110,10 @@ public final class TransactionDomain implements Domain {
         transactions.registerCaller(QueueAddress.SCHEME, stoppable);
         transactions.registerCaller(QueueAddress.MESSAGE_SCHEME, stoppable);
         context.services()
-                .register(HalfMessageStore.class, new HalfMessageTransactions(transactions));
+                .register(
+                        HalfMessageStore.class,
+                        new HalfMessageTransactions(
+                                new NamespaceCoordinator(transactions, NamespaceName.DEFAULT)));
     }
 
     @Override
@@ -133,7 +143,7 @@ public final class TransactionDomain implements Domain {
                 Metric.of(
                         "mainstay.transactions.differences",
                         "Discrepancies between the transaction log and the latest report of each service; at most 50 per service."),
-                () -> transactions.discrepancies().size());
+                () -> transactions.discrepancyStore().all().size());
         meters.gauge(
                 Metric.of("mainstay.transactions.rows", "Rows locked by global transactions."),
                 locks::lockedRowCount);

@@ -1,6 +1,8 @@
 package io.mainstay.transactions.service;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.NamespaceQuota;
+import io.mainstay.common.QualifiedName;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
@@ -12,7 +14,9 @@ import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.platform.Platform;
 import io.mainstay.transactions.api.BranchCaller;
 import io.mainstay.transactions.api.GlobalTransaction;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.Position;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.Stats;
 import io.mainstay.transactions.api.ReconciliationReport;
 import io.mainstay.transactions.api.SubmitOptions;
 import io.mainstay.transactions.api.TransactionBranch;
@@ -60,7 +64,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// Implements [GlobalTransactionCoordinator] on this node.
+/// Runs the global transactions of all namespaces on this node. Its gids are [QualifiedName]s;
+/// [NamespaceCoordinator] translates for clients, and its interface describes the methods.
 ///
 /// ```
 /// command → raft group of the gid → TransactionMachine → InFlightBranchCalls → BranchCaller
@@ -71,7 +76,7 @@ import java.util.stream.Collectors;
 ///
 /// Created before the raft groups. Call [#start] once they run, and [#onHeadsReady] once the heads
 /// have started.
-public final class TransactionService implements GlobalTransactionCoordinator {
+final class TransactionService {
 
     private static final Duration TICK_INTERVAL = Duration.ofMillis(100);
     private static final Duration PURGE_INTERVAL = Duration.ofSeconds(1);
@@ -89,12 +94,13 @@ public final class TransactionService implements GlobalTransactionCoordinator {
     private final MessageTopicService topics = new MessageTopicService(callers);
     private final DiscrepancyStore discrepancyStore = new DiscrepancyStore();
     private final IntSupplier formatLevel;
+    private volatile NamespaceQuota quota = NamespaceQuota.Lookup.NONE.of("transactions");
     private volatile @Nullable SnowflakeIds idGenerator;
     private volatile boolean paused;
 
     /// @param slots maps the gid of a new transaction to its raft group
     /// @param formatLevel the level that the cluster writes
-    public TransactionService(
+    TransactionService(
             Platform platform,
             Supplier<SlotMap> slots,
             IntSupplier formatLevel,
@@ -129,7 +135,9 @@ public final class TransactionService implements GlobalTransactionCoordinator {
     }
 
     /// Starts the periodic work. Call after the [#services] have started.
-    void start(ServiceRuntime runtime, int nodeId) {
+    void start(ServiceRuntime runtime, int nodeId, NamespaceQuota.Lookup quotas) {
+        quota = quotas.of("transactions");
+        jobs.setQuota(quotas.of("jobs"));
         idGenerator = new SnowflakeIds(platform.clock()::wallMs, nodeId);
         runtime.every(TICK_INTERVAL, this::tick);
         runtime.every(PURGE_INTERVAL, this::purgeEnded);
@@ -169,55 +177,49 @@ public final class TransactionService implements GlobalTransactionCoordinator {
         groups.values().forEach(group -> group.purgeEnded(retainedFraction, config.retentionMs()));
     }
 
-    @Override
-    public String newGid() {
-        return newGid(() -> GidGenerator.next(platform.clock().wallMs()));
+    String newGid() {
+        return newGid(this::newCandidateGid);
     }
 
-    @Override
-    public String newGid(Supplier<String> candidates) {
+    String newCandidateGid() {
+        return GidGenerator.next(platform.clock().wallMs());
+    }
+
+    String newGid(Supplier<String> candidates) {
         return affinity.pickGid(candidates);
     }
 
-    @Override
-    public String newGid(String prefix, long first) {
+    String newGid(String prefix, long first) {
         return affinity.pickGid(prefix, first);
     }
 
-    @Override
-    public long newNumbers(int count) {
+    long newNumbers(int count) {
         return Check.present(idGenerator, "the id generator of a started node").next(count);
     }
 
-    @Override
-    public boolean isFinalized() {
+    boolean isFinalized() {
         return formatLevel.getAsInt() >= FormatLevel.V0_3;
     }
 
-    @Override
-    public void enableEventLoopBatching(Executor endOfIteration) {
+    void enableEventLoopBatching(Executor endOfIteration) {
         groups.values().stream()
                 .findFirst()
                 .ifPresent(group -> group.enableEventLoopBatching(endOfIteration));
     }
 
-    @Override
-    public TransactionPolicy defaultPolicy() {
+    TransactionPolicy defaultPolicy() {
         return config.defaultPolicy();
     }
 
-    @Override
-    public void registerCaller(String scheme, BranchCaller caller) {
+    void registerCaller(String scheme, BranchCaller caller) {
         callers.register(scheme, caller);
     }
 
-    @Override
-    public void prepare(TransactionDraft draft, Consumer<TransactionOutcome> done) {
+    void prepare(TransactionDraft draft, Consumer<TransactionOutcome> done) {
         prepare(groupOf(draft.gid()), draft, done);
     }
 
-    @Override
-    public void prepareNew(TransactionDraft draft, Consumer<TransactionOutcome> done) {
+    void prepareNew(TransactionDraft draft, Consumer<TransactionOutcome> done) {
         prepare(slotGroup(draft.gid()), draft, done);
     }
 
@@ -228,9 +230,7 @@ public final class TransactionService implements GlobalTransactionCoordinator {
                 done);
     }
 
-    @Override
-    public void submit(
-            TransactionDraft draft, SubmitOptions options, Consumer<TransactionOutcome> done) {
+    void submit(TransactionDraft draft, SubmitOptions options, Consumer<TransactionOutcome> done) {
         // A saga is never prepared.
         if (draft.mode() == TransactionMode.SAGA || !options.setsAnyOf(draft.policy())) {
             submit(draft, Submit::new, done);
@@ -312,9 +312,25 @@ public final class TransactionService implements GlobalTransactionCoordinator {
             done.accept(new Rejected(Reason.INVALID, problem.get()));
         } else if (!ending && statsCache.openBytes() > config.maxOpenBytes()) {
             done.accept(openBytesExceeded());
+        } else if (!ending && exceedsQuota(draft.gid())) {
+            String namespace = QualifiedName.namespaceOf(draft.gid());
+            done.accept(new Rejected(Reason.LIMIT, quota.exceededMessage(namespace)));
         } else {
             propose(group, command, ending, done);
         }
+    }
+
+    /// Returns whether this gid would be a new transaction beyond the quota of its namespace.
+    private boolean exceedsQuota(String gid) {
+        String namespace = QualifiedName.namespaceOf(gid);
+        long limit = quota.limit(namespace);
+        return limit != NamespaceQuota.UNLIMITED
+                && openCount(namespace) >= limit
+                && lookUp(gid) == null;
+    }
+
+    long openCount(String namespace) {
+        return groups.values().stream().mapToLong(group -> group.view().openCount(namespace)).sum();
     }
 
     private Rejected openBytesExceeded() {
@@ -324,14 +340,11 @@ public final class TransactionService implements GlobalTransactionCoordinator {
                         .formatted(statsCache.openBytes(), config.maxOpenBytes()));
     }
 
-    @Override
-    public void abort(String gid, String reason, Consumer<TransactionOutcome> done) {
+    void abort(String gid, String reason, Consumer<TransactionOutcome> done) {
         propose(gid, new Abort(gid, reason), true, done);
     }
 
-    @Override
-    public void finish(
-            String gid, boolean succeeded, String result, Consumer<TransactionOutcome> done) {
+    void finish(String gid, boolean succeeded, String result, Consumer<TransactionOutcome> done) {
         if (result.length() > TransactionLimits.MAX_RESULT_LENGTH) {
             done.accept(
                     new Rejected(
@@ -344,13 +357,11 @@ public final class TransactionService implements GlobalTransactionCoordinator {
         }
     }
 
-    @Override
-    public JobService jobs() {
+    JobService jobs() {
         return jobs;
     }
 
-    @Override
-    public MessageTopicService topics() {
+    MessageTopicService topics() {
         return topics;
     }
 
@@ -363,8 +374,7 @@ public final class TransactionService implements GlobalTransactionCoordinator {
         return TransactionValidator.validate(draft, callers);
     }
 
-    @Override
-    public void register(String gid, TransactionBranch branch, Consumer<TransactionOutcome> done) {
+    void register(String gid, TransactionBranch branch, Consumer<TransactionOutcome> done) {
         Optional<String> problem = TransactionValidator.validate(branch, callers);
         if (problem.isPresent()) {
             done.accept(new Rejected(Reason.INVALID, problem.get()));
@@ -373,8 +383,7 @@ public final class TransactionService implements GlobalTransactionCoordinator {
         }
     }
 
-    @Override
-    public void addBranch(String gid, TransactionBranch branch, Consumer<TransactionOutcome> done) {
+    void addBranch(String gid, TransactionBranch branch, Consumer<TransactionOutcome> done) {
         if (!isFinalized()) {
             register(gid, branch, done);
             return;
@@ -387,9 +396,7 @@ public final class TransactionService implements GlobalTransactionCoordinator {
         }
     }
 
-    @Override
-    public void updateBranch(
-            String gid, String id, String payload, Consumer<TransactionOutcome> done) {
+    void updateBranch(String gid, String id, String payload, Consumer<TransactionOutcome> done) {
         proposeGrowth(gid, new UpdateBranch(gid, id, payload), done);
     }
 
@@ -402,8 +409,7 @@ public final class TransactionService implements GlobalTransactionCoordinator {
         }
     }
 
-    @Override
-    public void reportSaga(
+    void reportSaga(
             String gid,
             TransactionStatus status,
             String reason,
@@ -411,8 +417,7 @@ public final class TransactionService implements GlobalTransactionCoordinator {
         propose(gid, new ReportSaga(gid, status, reason), true, done);
     }
 
-    @Override
-    public void read(String gid, Consumer<TransactionOutcome> done) {
+    void read(String gid, Consumer<TransactionOutcome> done) {
         service.read(
                 groupOf(gid),
                 TransactionQueries.FIND,
@@ -434,8 +439,7 @@ public final class TransactionService implements GlobalTransactionCoordinator {
                                                         .collect(Collectors.toSet()))));
     }
 
-    @Override
-    public void operate(String gid, OperatorRequest request, Consumer<TransactionOutcome> done) {
+    void operate(String gid, OperatorRequest request, Consumer<TransactionOutcome> done) {
         GlobalTransaction found = lookUp(gid);
         Optional<String> problem =
                 found == null
@@ -453,7 +457,7 @@ public final class TransactionService implements GlobalTransactionCoordinator {
             GlobalTransactionCommand command,
             boolean ending,
             Consumer<TransactionOutcome> done) {
-        if (TransactionLimits.isValidGid(gid)) {
+        if (TransactionLimits.isValidGid(QualifiedName.nameOf(gid))) {
             propose(groupOf(gid), command, ending, done);
         } else {
             done.accept(new Rejected(Reason.INVALID, TransactionValidator.INVALID_GID_MESSAGE));
@@ -518,19 +522,15 @@ public final class TransactionService implements GlobalTransactionCoordinator {
         return found;
     }
 
-    @Override
-    public boolean hasAllReplicas() {
+    boolean hasAllReplicas() {
         return service.hostsAllDataGroups();
     }
 
-    @Override
-    public Optional<GlobalTransaction> find(String gid) {
+    Optional<GlobalTransaction> find(String gid) {
         return Optional.ofNullable(lookUp(gid));
     }
 
-    @Override
-    public List<GlobalTransaction> list(
-            Predicate<GlobalTransaction> filter, Position before, int max) {
+    List<GlobalTransaction> list(Predicate<GlobalTransaction> filter, Position before, int max) {
         Comparator<GlobalTransaction> newestFirst =
                 Comparator.comparingLong(GlobalTransaction::createdMs)
                         .reversed()
@@ -550,14 +550,14 @@ public final class TransactionService implements GlobalTransactionCoordinator {
         return found.stream().sorted(newestFirst).toList();
     }
 
-    @Override
-    public Stats stats() {
+    Stats stats() {
         return statsCache.stats();
     }
 
-    @Override
-    public void reconcile(
-            ReconciliationReport report, Consumer<List<TransactionDiscrepancy>> done) {
+    void reconcile(
+            String namespace,
+            ReconciliationReport report,
+            Consumer<List<TransactionDiscrepancy>> done) {
         List<GlobalTransaction> all = new ArrayList<>();
         groups.values().forEach(group -> all.addAll(group.view().all()));
         // Transactions above the retention limits are purged periodically.
@@ -569,22 +569,23 @@ public final class TransactionService implements GlobalTransactionCoordinator {
                 TransactionReconciler.reconcile(
                         report,
                         new TransactionReconciler.LogView(
-                                all, this::lookUp, isComplete, platform.clock().wallMs()));
+                                all.stream()
+                                        .filter(each -> QualifiedName.isIn(namespace, each.gid()))
+                                        .map(NamespaceCoordinator::toClient)
+                                        .toList(),
+                                gid -> lookUp(StoredNames.of(namespace, gid)),
+                                isComplete,
+                                platform.clock().wallMs()));
         if (hasAllReplicas()) {
-            discrepancyStore.replace(report.service(), found, () -> done.accept(found));
+            discrepancyStore.replace(
+                    StoredNames.of(namespace, report.service()), found, () -> done.accept(found));
         } else {
             // A partial comparison must not erase what a complete one has found.
             done.accept(found);
         }
     }
 
-    @Override
-    public List<TransactionDiscrepancy> discrepancies() {
-        return discrepancyStore.all();
-    }
-
-    @Override
-    public void await(String gid, Duration max, Consumer<Optional<GlobalTransaction>> done) {
+    void await(String gid, Duration max, Consumer<Optional<GlobalTransaction>> done) {
         waiters.add(gid, max, done);
     }
 }

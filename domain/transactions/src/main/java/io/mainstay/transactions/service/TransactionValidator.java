@@ -1,5 +1,6 @@
 package io.mainstay.transactions.service;
 
+import io.mainstay.common.QualifiedName;
 import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
@@ -36,7 +37,7 @@ final class TransactionValidator {
     }
 
     static Optional<String> validate(TransactionDraft draft, BranchCallerRegistry callers) {
-        if (!TransactionLimits.isValidGid(draft.gid())) {
+        if (!TransactionLimits.isValidGid(QualifiedName.nameOf(draft.gid()))) {
             return Optional.of(INVALID_GID_MESSAGE);
         }
         Optional<String> policyProblem = validate(draft.policy());

@@ -1,5 +1,6 @@
 package io.mainstay.transactions.state;
 
+import io.mainstay.common.QualifiedName;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.BranchOperation;
@@ -357,7 +358,8 @@ final class TransactionTransition {
         boolean isCheck = number == LegTable.CHECK;
         BranchLeg leg = legs.get(number);
         return new BranchCall(
-                old.gid(),
+                QualifiedName.namespaceOf(old.gid()),
+                QualifiedName.nameOf(old.gid()),
                 old.number(),
                 old.mode(),
                 isCheck ? CHECK_BRANCH : branch(number).id(),

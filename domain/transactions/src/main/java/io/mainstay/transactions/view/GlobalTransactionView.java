@@ -1,5 +1,6 @@
 package io.mainstay.transactions.view;
 
+import io.mainstay.common.QualifiedName;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.TransactionLimits;
 
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -36,9 +38,20 @@ public final class GlobalTransactionView {
     }
 
     /// @param open the transactions that have not ended, by number
-    private record Table(Map<String, Holder> byGid, Map<Long, Holder> open) {
+    /// @param openCounts their number per namespace
+    private record Table(
+            Map<String, Holder> byGid,
+            Map<Long, Holder> open,
+            Map<String, AtomicInteger> openCounts) {
         Table() {
-            this(new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
+            this(new ConcurrentHashMap<>(), new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
+        }
+
+        void countOpen(GlobalTransaction transaction, int delta) {
+            openCounts
+                    .computeIfAbsent(
+                            QualifiedName.namespaceOf(transaction.gid()), _ -> new AtomicInteger())
+                    .addAndGet(delta);
         }
     }
 
@@ -72,9 +85,10 @@ public final class GlobalTransactionView {
             table.byGid.put(transaction.gid(), holder);
             if (!transaction.hasEnded()) {
                 table.open.put(transaction.number(), holder);
+                table.countOpen(transaction, 1);
             }
-        } else if (transaction.hasEnded()) {
-            table.open.remove(transaction.number());
+        } else if (transaction.hasEnded() && table.open.remove(transaction.number()) != null) {
+            table.countOpen(transaction, -1);
         }
         holder.applied = transaction;
         Change change = new Change(holder, transaction);
@@ -159,6 +173,12 @@ public final class GlobalTransactionView {
     /// Like [#all], but only the open transactions.
     public Collection<GlobalTransaction> open() {
         return publishedOf(published.open.values()).filter(each -> !each.hasEnded()).toList();
+    }
+
+    /// Returns the number of open transactions in a namespace, including unpublished changes.
+    public int openCount(String namespace) {
+        AtomicInteger count = published.openCounts.get(namespace);
+        return count == null ? 0 : count.get();
     }
 
     private static Stream<GlobalTransaction> publishedOf(Collection<Holder> holders) {

@@ -72,6 +72,20 @@ final class AmqpAuthorizer {
         return loginUser.networkClient() != null && !userExists();
     }
 
+    /// Returns the namespace of the user's locks and half messages.
+    ///
+    /// @throws AmqpException if it has changed since the connection was opened
+    String requireHome() throws AmqpException {
+        Principal current = currentUser();
+        if (current != null && !current.home().equals(loginUser.home())) {
+            throw new AmqpException(
+                    ReplyCode.ACCESS_REFUSED,
+                    "the home namespace of user '%s' has changed: open a new connection"
+                            .formatted(loginUser.name()));
+        }
+        return loginUser.home();
+    }
+
     /// Whether the user may publish with another user's `user_id`.
     boolean canImpersonate() {
         Principal current = currentUser();

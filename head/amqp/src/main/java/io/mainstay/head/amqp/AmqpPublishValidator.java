@@ -70,7 +70,10 @@ final class AmqpPublishValidator {
         if (!channel.connection()
                 .shared()
                 .fences()
-                .isHeld(lock, Long.parseLong(text.substring(colon + 1)))) {
+                .isHeld(
+                        channel.connection().authorizer().requireHome(),
+                        lock,
+                        Long.parseLong(text.substring(colon + 1)))) {
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED,
                     "lock '%s' is no longer held with token %s"

@@ -61,7 +61,11 @@ final class HeldPublishHandler {
                     "%s, %s and %s require a channel in confirm mode"
                             .formatted(HOLD, COMMIT, ROLLBACK));
         }
-        HalfMessageStore heldMessages = channel.connection().shared().heldMessages();
+        HalfMessageStore heldMessages =
+                channel.connection()
+                        .shared()
+                        .heldMessages()
+                        .in(channel.connection().authorizer().requireHome());
         if (hasHeader(content, HOLD)) {
             HalfMessageStore.PreparedMessage message = toHeldMessage(content);
             return done -> heldMessages.prepare(message, done);

@@ -53,7 +53,7 @@ final class AmqpFixture implements AutoCloseable {
                         authenticator,
                         RealPlatform.at(Path.of("target", "unused")),
                         alarm,
-                        (lock, token) -> lock.equals("held") && token == 7,
+                        (_, lock, token) -> lock.equals("held") && token == 7,
                         HalfMessageStore.NONE);
     }
 

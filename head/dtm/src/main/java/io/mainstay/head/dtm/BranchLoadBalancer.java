@@ -1,6 +1,5 @@
 package io.mainstay.head.dtm;
 
-import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.api.ServiceInstanceStatus;
 import io.mainstay.registry.api.ServiceInstancesView;
@@ -23,8 +22,8 @@ final class BranchLoadBalancer {
     }
 
     /// Returns `scheme://host:port` of the next instance; empty if none is up.
-    Optional<String> next(String service) {
-        var view = registry.view(InstanceKey.DEFAULT_NAMESPACE);
+    Optional<String> next(String namespace, String service) {
+        var view = registry.view(namespace);
         ServiceInstancesView found = view.service(service);
         // Eureka clients register names in upper case, but look them up in any case.
         found = found == null ? view.service(service.toUpperCase(Locale.ROOT)) : found;

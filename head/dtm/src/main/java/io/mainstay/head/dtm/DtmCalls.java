@@ -118,16 +118,18 @@ final class DtmCalls {
                                     fields.number("last_ms", TransactionLimits.MAX_DURATION_MS),
                                     fields.number("age_ms", TransactionLimits.MAX_DURATION_MS),
                                     rows);
-                    transactions.reconcile(
-                            report,
-                            request.onLoop(
-                                    found ->
-                                            request.respond(
-                                                    Map.of(
-                                                            "found",
-                                                            found.stream()
-                                                                    .map(DtmCalls::fields)
-                                                                    .toList()))));
+                    transactions
+                            .in(request.namespace())
+                            .reconcile(
+                                    report,
+                                    request.onLoop(
+                                            found ->
+                                                    request.respond(
+                                                            Map.of(
+                                                                    "found",
+                                                                    found.stream()
+                                                                            .map(DtmCalls::fields)
+                                                                            .toList()))));
                 });
     }
 
@@ -157,10 +159,12 @@ final class DtmCalls {
                                     "",
                                     request.principal().displayName(),
                                     fields.string("rollback_reason"));
-                    transactions.operate(
-                            fields.string("gid"),
-                            operatorRequest,
-                            request.onLoop(outcome -> onOperated(request, outcome)));
+                    transactions
+                            .in(request.namespace())
+                            .operate(
+                                    fields.string("gid"),
+                                    operatorRequest,
+                                    request.onLoop(outcome -> onOperated(request, outcome)));
                 });
     }
 

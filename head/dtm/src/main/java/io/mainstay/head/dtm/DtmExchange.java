@@ -15,6 +15,11 @@ interface DtmExchange {
 
     Principal principal();
 
+    /// Returns the namespace of the request, which is the home of its user.
+    default String namespace() {
+        return principal().home();
+    }
+
     /// Returns the protocol for branches whose addresses do not specify one.
     BranchProtocol protocol();
 

@@ -84,7 +84,7 @@ public final class DtmGrpcHeadFactory implements HeadFactory {
         DtmGrpcRouter router =
                 new DtmGrpcRouter(
                         new DtmTransactionHandler(transactions, authorizer),
-                        new MessageTopicCalls(transactions.topics(), authorizer),
+                        new MessageTopicCalls(transactions, authorizer),
                         context.authenticator(ClientProtocol.DTM),
                         context.settings().intValue(WebServerConfig.BODY_MAX_BYTES.key()));
         Running running = new Running(new ArrayList<>(), new ArrayList<>());

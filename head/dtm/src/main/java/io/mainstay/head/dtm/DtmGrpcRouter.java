@@ -112,7 +112,8 @@ final class DtmGrpcRouter implements Handler<HttpServerRequest> {
     }
 
     private void dispatch(HttpServerRequest request, Method method, Principal principal) {
-        if (!Authorizer.authorize(principal, method.action(), DtmRoute.TRANSACTIONS).isAllowed()) {
+        if (!Authorizer.authorize(principal, method.action(), DtmRoute.transactionsOf(principal))
+                .isAllowed()) {
             DtmGrpcExchange.sendError(
                     request,
                     DtmGrpcExchange.PERMISSION_DENIED,

@@ -113,7 +113,7 @@ public final class DtmHeadFactory implements HeadFactory {
                         .routes());
         routes.addAll(new JsonRpcCalls(handler.operations()).routes());
         routes.addAll(new DtmQueryCalls(transactions, context.platform().clock()).routes());
-        routes.addAll(new MessageTopicCalls(transactions.topics(), authorizer).routes());
+        routes.addAll(new MessageTopicCalls(transactions, authorizer).routes());
         WebServerConfig web = WebServerConfig.of(context, PORT);
         WebServer server =
                 WebServer.start(

@@ -40,7 +40,7 @@ final class DtmQueryCalls {
         if (gid.isEmpty()) {
             throw new InvalidDtmRequestException("no gid specified");
         }
-        Optional<GlobalTransaction> found = transactions.find(gid);
+        Optional<GlobalTransaction> found = transactions.in(request.namespace()).find(gid);
         Map<String, Object> response = new LinkedHashMap<>();
         response.put(
                 "transaction",
@@ -59,14 +59,16 @@ final class DtmQueryCalls {
         long to = request.number("createTimeEnd", Long.MAX_VALUE, Long.MAX_VALUE);
         List<GlobalTransaction> found =
                 gid.isEmpty()
-                        ? transactions.list(
-                                each ->
-                                        DtmNames.matchesFilter(each, status, type)
-                                                && each.createdMs() >= from
-                                                && each.createdMs() <= to,
-                                position(request.query("position")),
-                                limit)
-                        : transactions.find(gid).stream().toList();
+                        ? transactions
+                                .in(request.namespace())
+                                .list(
+                                        each ->
+                                                DtmNames.matchesFilter(each, status, type)
+                                                        && each.createdMs() >= from
+                                                        && each.createdMs() <= to,
+                                        position(request.query("position")),
+                                        limit)
+                        : transactions.in(request.namespace()).find(gid).stream().toList();
         boolean hasMore = gid.isEmpty() && !found.isEmpty() && found.size() == limit;
         Map<String, Object> response = new LinkedHashMap<>();
         response.put(
@@ -102,16 +104,18 @@ final class DtmQueryCalls {
         long afterMs =
                 timeoutSeconds < 0 ? Long.MIN_VALUE : clock.wallMs() + timeoutSeconds * 1_000;
         List<GlobalTransaction> stalled =
-                transactions.list(
-                        each -> each.isStalled() && each.dueMs() > afterMs,
-                        Position.START,
-                        limit + 1);
+                transactions
+                        .in(request.namespace())
+                        .list(
+                                each -> each.isStalled() && each.dueMs() > afterMs,
+                                Position.START,
+                                limit + 1);
         OperatorRequest retry =
                 new OperatorRequest(
                         OperatorAction.RETRY, "", request.principal().displayName(), "");
         int count = Math.min(limit, stalled.size());
         for (GlobalTransaction each : stalled.subList(0, count)) {
-            transactions.operate(each.gid(), retry, _ -> {});
+            transactions.in(request.namespace()).operate(each.gid(), retry, _ -> {});
         }
         request.respond(Map.of("succeed_count", count, "has_remaining", stalled.size() > limit));
     }

@@ -1,6 +1,7 @@
 package io.mainstay.head.dtm;
 
 import io.mainstay.access.api.Action;
+import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
 import io.mainstay.head.web.HttpRoute;
@@ -19,6 +20,12 @@ record DtmRoute(HttpMethod method, String path, @Nullable Action action, Call ca
         void run(DtmHttpExchange request) throws InvalidDtmRequestException;
     }
 
-    /// The resource of every route.
-    static final Resource TRANSACTIONS = Resource.inDefault(ResourceType.TRANSACTION, "");
+    private static final Resource IN_DEFAULT = Resource.inDefault(ResourceType.TRANSACTION, "");
+
+    /// Returns the resource of every route: the transactions in the caller's home.
+    static Resource transactionsOf(Principal caller) {
+        return caller.home().equals(IN_DEFAULT.namespace())
+                ? IN_DEFAULT
+                : new Resource(ResourceType.TRANSACTION, caller.home(), "");
+    }
 }

@@ -79,7 +79,8 @@ final class DtmRouter implements Handler<HttpServerRequest> {
 
     private void authorize(
             HttpServerRequest request, DtmRoute route, Action action, Principal principal) {
-        Decision decision = Authorizer.authorize(principal, action, DtmRoute.TRANSACTIONS);
+        Decision decision =
+                Authorizer.authorize(principal, action, DtmRoute.transactionsOf(principal));
         if (decision == Decision.DENIED_BY_ROLE) {
             DtmHttpExchange.result(
                     request,
@@ -92,11 +93,11 @@ final class DtmRouter implements Handler<HttpServerRequest> {
                     request,
                     403,
                     "",
-                    "User '%s' is restricted to namespaces %s, but transactions require namespace '%s'"
+                    "User '%s' is restricted to namespaces %s, but its home is namespace '%s'"
                             .formatted(
                                     principal.displayName(),
                                     principal.namespaces(),
-                                    DtmRoute.TRANSACTIONS.namespace()));
+                                    principal.home()));
         } else {
             dispatch(request, route, principal);
         }

@@ -46,7 +46,12 @@ final class DtmTransactionHandler {
     }
 
     void newGid(DtmExchange exchange) {
-        exchange.respond(Map.of("gid", transactions.newGid(), DtmExchange.RESULT, "SUCCESS"));
+        exchange.respond(
+                Map.of(
+                        "gid",
+                        transactions.in(exchange.namespace()).newGid(),
+                        DtmExchange.RESULT,
+                        "SUCCESS"));
     }
 
     private DtmTransactionRequest read(DtmExchange exchange, byte[] json)
@@ -81,9 +86,12 @@ final class DtmTransactionHandler {
             workflows.prepare(exchange, request.draft());
             return;
         }
-        transactions.prepare(
-                request.draft(),
-                exchange.onLoop(outcome -> exchange.onOutcome(outcome, _ -> exchange.succeed())));
+        transactions
+                .in(exchange.namespace())
+                .prepare(
+                        request.draft(),
+                        exchange.onLoop(
+                                outcome -> exchange.onOutcome(outcome, _ -> exchange.succeed())));
     }
 
     void prepareWorkflow(DtmExchange exchange, byte[] json) throws InvalidDtmRequestException {
@@ -101,20 +109,25 @@ final class DtmTransactionHandler {
             return;
         }
         DtmTransactionRequest request = read(exchange, fields);
-        transactions.submit(
-                request.draft(),
-                request.options(),
-                exchange.onLoop(
-                        outcome ->
-                                exchange.onOutcome(outcome, _ -> onSubmitted(exchange, request))));
+        transactions
+                .in(exchange.namespace())
+                .submit(
+                        request.draft(),
+                        request.options(),
+                        exchange.onLoop(
+                                outcome ->
+                                        exchange.onOutcome(
+                                                outcome, _ -> onSubmitted(exchange, request))));
     }
 
     private void onSubmitted(DtmExchange exchange, DtmTransactionRequest request) {
         if (request.waitsForResult()) {
-            transactions.await(
-                    request.draft().gid(),
-                    MAX_WAIT,
-                    exchange.onLoop(current -> respondWithResult(exchange, current)));
+            transactions
+                    .in(exchange.namespace())
+                    .await(
+                            request.draft().gid(),
+                            MAX_WAIT,
+                            exchange.onLoop(current -> respondWithResult(exchange, current)));
         } else {
             exchange.succeed();
         }
@@ -135,36 +148,40 @@ final class DtmTransactionHandler {
         DtmJsonObject fields = DtmJsonObject.parse("The request body", json);
         String gid = fields.string("gid");
         boolean waitsForResult = fields.flag("wait_result");
-        transactions.abort(
-                gid,
-                fields.string("rollback_reason"),
-                exchange.onLoop(
-                        outcome ->
-                                exchange.onOutcome(
-                                        outcome,
-                                        _ -> {
-                                            if (waitsForResult) {
-                                                awaitRollback(exchange, gid);
-                                            } else {
-                                                exchange.succeed();
-                                            }
-                                        })));
+        transactions
+                .in(exchange.namespace())
+                .abort(
+                        gid,
+                        fields.string("rollback_reason"),
+                        exchange.onLoop(
+                                outcome ->
+                                        exchange.onOutcome(
+                                                outcome,
+                                                _ -> {
+                                                    if (waitsForResult) {
+                                                        awaitRollback(exchange, gid);
+                                                    } else {
+                                                        exchange.succeed();
+                                                    }
+                                                })));
     }
 
     private void awaitRollback(DtmExchange exchange, String gid) {
-        transactions.await(
-                gid,
-                MAX_WAIT,
-                exchange.onLoop(
-                        current -> {
-                            if (current.isEmpty() || current.get().hasEnded()) {
-                                exchange.succeed();
-                            } else {
-                                exchange.ongoing(
-                                        "The transaction is still in progress: "
-                                                + current.get().problem());
-                            }
-                        }));
+        transactions
+                .in(exchange.namespace())
+                .await(
+                        gid,
+                        MAX_WAIT,
+                        exchange.onLoop(
+                                current -> {
+                                    if (current.isEmpty() || current.get().hasEnded()) {
+                                        exchange.succeed();
+                                    } else {
+                                        exchange.ongoing(
+                                                "The transaction is still in progress: "
+                                                        + current.get().problem());
+                                    }
+                                }));
     }
 
     void register(DtmExchange exchange, byte[] json) throws InvalidDtmRequestException {
@@ -181,9 +198,12 @@ final class DtmTransactionHandler {
                         ? DtmWorkflowHandler.step(fields)
                         : DtmTransactionRequest.branch(fields, mode, exchange.protocol());
         authorizer.check(exchange.principal(), "", List.of(branch));
-        transactions.register(
-                fields.string("gid"),
-                branch,
-                exchange.onLoop(outcome -> exchange.onOutcome(outcome, _ -> exchange.succeed())));
+        transactions
+                .in(exchange.namespace())
+                .register(
+                        fields.string("gid"),
+                        branch,
+                        exchange.onLoop(
+                                outcome -> exchange.onOutcome(outcome, _ -> exchange.succeed())));
     }
 }

@@ -56,7 +56,7 @@ final class DtmTransactionJson {
         fields.put("retry_interval", transaction.policy().retryMs() / 1_000);
         if (!transaction.policy().headers().isEmpty()) {
             Map<String, String> headers = new TreeMap<>(transaction.policy().headers());
-            if (!Authorizer.isAllowed(caller, Action.WRITE, DtmRoute.TRANSACTIONS)) {
+            if (!Authorizer.isAllowed(caller, Action.WRITE, DtmRoute.transactionsOf(caller))) {
                 headers.replaceAll((_, _) -> "***");
             }
             fields.put("branch_headers", headers);

@@ -38,15 +38,17 @@ final class DtmWorkflowHandler {
         }
         // Validate now: when the workflow is resumed, there is no client to report an error to.
         DtmJsonObject.parse("custom_data", draft.note()).string("name");
-        transactions.prepare(
-                draft,
-                exchange.onLoop(
-                        outcome ->
-                                exchange.onOutcome(
-                                        outcome,
-                                        done ->
-                                                respondWithProgress(
-                                                        exchange, done.transaction()))));
+        transactions
+                .in(exchange.namespace())
+                .prepare(
+                        draft,
+                        exchange.onLoop(
+                                outcome ->
+                                        exchange.onOutcome(
+                                                outcome,
+                                                done ->
+                                                        respondWithProgress(
+                                                                exchange, done.transaction()))));
     }
 
     private static void respondWithProgress(DtmExchange exchange, GlobalTransaction workflow) {
@@ -98,10 +100,13 @@ final class DtmWorkflowHandler {
             throw new InvalidDtmRequestException(
                     "req_extra.status is '%s', allowed: succeed, failed".formatted(status));
         }
-        transactions.finish(
-                fields.string("gid"),
-                !failed,
-                extra.getOrDefault(failed ? "rollback_reason" : "result", ""),
-                exchange.onLoop(outcome -> exchange.onOutcome(outcome, _ -> exchange.succeed())));
+        transactions
+                .in(exchange.namespace())
+                .finish(
+                        fields.string("gid"),
+                        !failed,
+                        extra.getOrDefault(failed ? "rollback_reason" : "result", ""),
+                        exchange.onLoop(
+                                outcome -> exchange.onOutcome(outcome, _ -> exchange.succeed())));
     }
 }

@@ -121,7 +121,7 @@ final class HttpBranchCaller implements BranchCaller, AutoCloseable {
             String rest = target.substring("lb://".length());
             int end = rest.indexOf('/');
             String service = end < 0 ? rest : rest.substring(0, end);
-            Optional<String> instance = balancer.next(service);
+            Optional<String> instance = balancer.next(call.namespace(), service);
             if (instance.isEmpty()) {
                 done.accept(
                         CallResult.unknown("no instance of service %s is up".formatted(service)));

@@ -6,6 +6,7 @@ import static io.vertx.core.http.HttpMethod.GET;
 import io.mainstay.access.api.Action;
 import io.mainstay.head.web.PathSegments;
 import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.MessageTopic;
 import io.mainstay.transactions.api.MessageTopicOutcome;
 import io.mainstay.transactions.api.MessageTopics;
@@ -25,12 +26,16 @@ final class MessageTopicCalls {
     private static final String CATEGORY = "topics";
     private static final int MAX_LIMIT = 1_000;
 
-    private final MessageTopics topics;
+    private final GlobalTransactionCoordinator transactions;
     private final QueueBranchAuthorizer authorizer;
 
-    MessageTopicCalls(MessageTopics topics, QueueBranchAuthorizer authorizer) {
-        this.topics = topics;
+    MessageTopicCalls(GlobalTransactionCoordinator transactions, QueueBranchAuthorizer authorizer) {
+        this.transactions = transactions;
         this.authorizer = authorizer;
+    }
+
+    private MessageTopics topics(DtmExchange exchange) {
+        return transactions.in(exchange.namespace()).topics();
     }
 
     List<DtmRoute> routes() {
@@ -52,7 +57,8 @@ final class MessageTopicCalls {
 
     private void delete(DtmHttpExchange request) {
         String path = request.http().path();
-        topics.delete(PathSegments.of(path == null ? "" : path).getLast(), responder(request));
+        topics(request)
+                .delete(PathSegments.of(path == null ? "" : path).getLast(), responder(request));
     }
 
     /// Handles a gRPC request, with the fields that [DtmGrpcConverter#topic] produces.
@@ -67,9 +73,12 @@ final class MessageTopicCalls {
     }
 
     void delete(DtmExchange exchange, byte[] json) throws InvalidDtmRequestException {
-        topics.delete(
-                required("topic", DtmJsonObject.parse("The request message", json).string("topic")),
-                responder(exchange));
+        topics(exchange)
+                .delete(
+                        required(
+                                "topic",
+                                DtmJsonObject.parse("The request message", json).string("topic")),
+                        responder(exchange));
     }
 
     /// Checks permissions at subscription, because later publishers to the topic do not need the
@@ -83,12 +92,12 @@ final class MessageTopicCalls {
                 List.of(
                         new TransactionBranch(
                                 "01", "", List.of(), BranchLeg.to(address), BranchLeg.to(""))));
-        topics.subscribe(required("topic", topic), address, remark, responder(exchange));
+        topics(exchange).subscribe(required("topic", topic), address, remark, responder(exchange));
     }
 
     private void unsubscribe(DtmExchange exchange, String topic, String url)
             throws InvalidDtmRequestException {
-        topics.unsubscribe(required("topic", topic), address(url), responder(exchange));
+        topics(exchange).unsubscribe(required("topic", topic), address(url), responder(exchange));
     }
 
     private static String required(String name, String value) throws InvalidDtmRequestException {
@@ -157,7 +166,7 @@ final class MessageTopicCalls {
     private List<MessageTopic> topicsInCategory(DtmHttpExchange request)
             throws InvalidDtmRequestException {
         String category = request.query("cat");
-        return category.isEmpty() || category.equals(CATEGORY) ? topics.all() : List.of();
+        return category.isEmpty() || category.equals(CATEGORY) ? topics(request).all() : List.of();
     }
 
     private static Map<String, Object> row(MessageTopic topic) {

@@ -7,10 +7,7 @@ import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.TopologyView;
-import io.mainstay.messaging.api.TopologyView.Operation;
-import io.mainstay.messaging.api.VhostView;
 import io.mainstay.transactions.api.QueueAddress;
 import io.mainstay.transactions.api.TransactionBranch;
 
@@ -22,9 +19,6 @@ import java.util.function.Supplier;
 ///
 /// @param topology supplies the current topology
 record QueueBranchAuthorizer(Authenticator users, Supplier<TopologyView> topology) {
-
-    /// RabbitMQ's name for the default exchange in permission checks.
-    private static final String DEFAULT_EXCHANGE = "amq.default";
 
     /// @throws InvalidDtmRequestException if the user lacks a permission
     void check(Principal principal, String checkTarget, List<TransactionBranch> branches)
@@ -42,7 +36,7 @@ record QueueBranchAuthorizer(Authenticator users, Supplier<TopologyView> topolog
         }
         QueueAddress address;
         try {
-            address = QueueAddress.parse(target);
+            address = QueueAddress.parse(target, principal.home());
         } catch (IllegalArgumentException invalid) {
             throw new InvalidDtmRequestException(String.valueOf(invalid.getMessage()));
         }
@@ -53,28 +47,12 @@ record QueueBranchAuthorizer(Authenticator users, Supplier<TopologyView> topolog
                                 Action.BYPASS_ACLS,
                                 Resource.global(ResourceType.VHOST, address.vhost()))
                         && view.permission(principal.name(), address.vhost()) == null;
-        String exchange = address.exchange().isEmpty() ? DEFAULT_EXCHANGE : address.exchange();
-        if (!isUnrestricted
-                && !(view.isPermitted(principal.name(), address.vhost(), Operation.WRITE, exchange)
-                        && isRoutingKeyPermitted(view, principal.name(), address))) {
+        String exchange = address.permissionName();
+        if (!isUnrestricted && !address.isWritableBy(principal.name(), view)) {
             AuditLog.denied(principal.name(), "write on " + address.describe(), "no permission");
             throw new InvalidDtmRequestException(
                     "User '%s' is not authorized to publish to exchange '%s' in virtual host '%s'"
                             .formatted(principal.displayName(), exchange, address.vhost()));
         }
-    }
-
-    /// Topic permissions apply to topic exchanges only.
-    private static boolean isRoutingKeyPermitted(
-            TopologyView view, String user, QueueAddress address) {
-        VhostView vhost = view.vhost(address.vhost());
-        ExchangeView exchange = vhost == null ? null : vhost.exchange(address.exchange());
-        return (exchange != null && exchange.routing() != ExchangeView.Routing.TOPIC)
-                || view.isTopicPermitted(
-                        user,
-                        address.vhost(),
-                        address.exchange(),
-                        Operation.WRITE,
-                        address.routingKey());
     }
 }

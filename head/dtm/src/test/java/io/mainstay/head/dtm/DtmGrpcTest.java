@@ -28,6 +28,7 @@ class DtmGrpcTest {
 
     private static final BranchCall CALL =
             new BranchCall(
+                    "default",
                     "g",
                     1,
                     TransactionMode.SAGA,

@@ -1027,6 +1027,8 @@ paths:
         "404": { $ref: "#/components/responses/NotFound" }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/jobs:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
     get:
       tags: [transactions]
       operationId: jobs
@@ -1053,6 +1055,7 @@ paths:
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/jobs/{job}:
     parameters:
+      - $ref: "#/components/parameters/Namespace"
       - { name: job, in: path, required: true, description: The job name., schema: { type: string } }
     put:
       tags: [transactions]
@@ -1093,6 +1096,8 @@ paths:
         "404": { $ref: "#/components/responses/NotFound" }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/transaction-differences:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
     get:
       tags: [transactions]
       operationId: transactionDifferences
@@ -1117,6 +1122,8 @@ paths:
         "403": { $ref: "#/components/responses/Forbidden" }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/transactions:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
     get:
       tags: [transactions]
       operationId: listTransactions
@@ -1137,6 +1144,8 @@ paths:
         "403": { $ref: "#/components/responses/Forbidden" }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/transactions/{gid}:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
     get:
       tags: [transactions]
       operationId: showTransaction
@@ -1151,6 +1160,8 @@ paths:
         "404": { $ref: "#/components/responses/NotFound" }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/transactions/{gid}/retry:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
     post:
       tags: [transactions]
       operationId: retryTransaction
@@ -1176,6 +1187,8 @@ paths:
         "409": { $ref: "#/components/responses/Conflict" }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/transactions/{gid}/compensate:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
     post:
       tags: [transactions]
       operationId: compensateTransaction
@@ -1202,6 +1215,8 @@ paths:
         "409": { $ref: "#/components/responses/Conflict" }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/transactions/{gid}/skip:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
     post:
       tags: [transactions]
       operationId: skipBranch
@@ -1229,6 +1244,8 @@ paths:
         "409": { $ref: "#/components/responses/Conflict" }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/transactions/{gid}/stop:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
     post:
       tags: [transactions]
       operationId: stopTransaction
@@ -2378,6 +2395,7 @@ paths:
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/coordination/znodes/export:
     parameters:
+      - $ref: "#/components/parameters/Namespace"
       - { name: tree, in: query, description: The tree number., schema: { type: integer, minimum: 1, maximum: 8, default: 1 } }
     post:
       tags: [coordination]
@@ -2401,6 +2419,7 @@ paths:
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/coordination/znodes/import:
     parameters:
+      - $ref: "#/components/parameters/Namespace"
       - { name: tree, in: query, description: The tree number., schema: { type: integer, minimum: 1, maximum: 8, default: 1 } }
     post:
       tags: [coordination]
@@ -2447,6 +2466,7 @@ paths:
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/coordination/znodes:
     parameters:
+      - $ref: "#/components/parameters/Namespace"
       - { name: path, in: query, description: "The znode path, such as /name/name.", schema: { type: string, default: / } }
       - { name: tree, in: query, description: The tree number. All coordination routes accept this parameter; see zookeeper.tree-ports., schema: { type: integer, minimum: 1, maximum: 8, default: 1 } }
     get:
@@ -2507,6 +2527,8 @@ paths:
         "409": { $ref: "#/components/responses/Conflict" }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/coordination/sessions:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
     get:
       tags: [coordination]
       operationId: coordinationSessions
@@ -2552,6 +2574,7 @@ paths:
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/coordination/sessions/{session}:
     parameters:
+      - $ref: "#/components/parameters/Namespace"
       - { name: session, in: path, required: true, schema: { type: string } }
     get:
       tags: [coordination]
@@ -2590,6 +2613,8 @@ paths:
         "404": { $ref: "#/components/responses/NotFound" }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/coordination/ids:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
     post:
       tags: [coordination]
       operationId: ids
@@ -2613,6 +2638,8 @@ paths:
         "404": { $ref: "#/components/responses/NotFound" }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/coordination/locks:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
     get:
       tags: [coordination]
       operationId: locks
@@ -2638,6 +2665,7 @@ paths:
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/coordination/locks/{lock}:
     parameters:
+      - $ref: "#/components/parameters/Namespace"
       - { name: lock, in: path, required: true, schema: { type: string } }
     get:
       tags: [coordination]
@@ -2701,6 +2729,7 @@ paths:
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/coordination/barriers/{barrier}:
     parameters:
+      - $ref: "#/components/parameters/Namespace"
       - { name: barrier, in: path, required: true, schema: { type: string } }
     put:
       tags: [coordination]
@@ -2747,6 +2776,7 @@ paths:
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/coordination/groups/{group}:
     parameters:
+      - $ref: "#/components/parameters/Namespace"
       - { name: group, in: path, required: true, schema: { type: string } }
     get:
       tags: [coordination]
@@ -2814,6 +2844,7 @@ paths:
         "403": { $ref: "#/components/responses/Forbidden" }
   /commands/{command}:
     parameters:
+      - $ref: "#/components/parameters/Namespace"
       - { name: command, in: path, required: true, description: "A command name such as `monitor`, or its four-letter word.", schema: { type: string } }
     get:
       tags: [coordination]
@@ -2832,6 +2863,8 @@ paths:
           description: The node is not serving requests. `error` contains the message.
           content: { application/json: { schema: { type: object } } }
   /api/v1/coordination/filters:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
     get:
       tags: [coordination]
       operationId: filters
@@ -2857,6 +2890,7 @@ paths:
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/coordination/filters/{filter}:
     parameters:
+      - $ref: "#/components/parameters/Namespace"
       - { name: filter, in: path, required: true, schema: { type: string } }
     get:
       tags: [coordination]
@@ -2904,6 +2938,8 @@ paths:
         "403": { $ref: "#/components/responses/Forbidden" }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/coordination/caches:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
     get:
       tags: [coordination]
       operationId: caches
@@ -2929,6 +2965,7 @@ paths:
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/coordination/caches/{cache}/{key}:
     parameters:
+      - $ref: "#/components/parameters/Namespace"
       - { name: cache, in: path, required: true, schema: { type: string } }
       - { name: key, in: path, required: true, schema: { type: string } }
     get:
@@ -3001,6 +3038,8 @@ paths:
         "403": { $ref: "#/components/responses/Forbidden" }
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/coordination/counters:
+    parameters:
+      - $ref: "#/components/parameters/Namespace"
     get:
       tags: [coordination]
       operationId: counters
@@ -3026,6 +3065,7 @@ paths:
         "503": { $ref: "#/components/responses/Unavailable" }
   /api/v1/coordination/counters/{counter}:
     parameters:
+      - $ref: "#/components/parameters/Namespace"
       - { name: counter, in: path, required: true, schema: { type: string } }
     get:
       tags: [coordination]

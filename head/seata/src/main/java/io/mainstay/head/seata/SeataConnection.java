@@ -1,5 +1,6 @@
 package io.mainstay.head.seata;
 
+import io.mainstay.common.NamespaceName;
 import io.mainstay.head.tcp.TcpConnection;
 import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.transactions.api.BranchCall;
@@ -31,7 +32,8 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
     /// The limit of Seata's own codec. Also applies to a body after decompression.
     private static final int MAX_FRAME_BYTES = 8 << 20;
 
-    private static final String REVOKED = "its user was deleted or is no longer authorized";
+    private static final String REVOKED =
+            "its user was deleted, is no longer authorized or has another home, or an application in another namespace has the same host, id and group";
 
     /// The limit for a registration after decompression, before its credentials are verified.
     private static final int MAX_LOGIN_BYTES = 256 << 10;
@@ -61,12 +63,15 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
     /// sends it again.
     private static final int LOST_AFTER_SECONDS = 60;
 
-    private final SeataCalls calls;
+    private final SeataNamespaces namespaces;
     private final SeataLogin login;
-    private final SeataResourceRegistry resources;
     private final Map<Integer, PendingBranchRequest> pendingRequests = new HashMap<>();
     private final @Nullable SeataAddress advertised;
     private final Set<String> ownResources = ConcurrentHashMap.newKeySet();
+
+    /// That of the client's namespace once it has registered.
+    private SeataNamespaces.Scope scope;
+
     private int lastId;
     private long inFlightBytes;
 
@@ -80,14 +85,11 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
 
     /// @param advertised `null` if clients know this node by the address that they connected to
     SeataConnection(
-            SeataCalls calls,
-            SeataLogin login,
-            SeataResourceRegistry resources,
-            @Nullable SeataAddress advertised) {
+            SeataNamespaces namespaces, SeataLogin login, @Nullable SeataAddress advertised) {
         super(MAX_FRAME_BYTES, LENGTH_AT, LENGTH_BYTES, -(LENGTH_AT + LENGTH_BYTES), 0);
-        this.calls = calls;
+        this.namespaces = namespaces;
         this.login = login;
-        this.resources = resources;
+        this.scope = namespaces.in(NamespaceName.DEFAULT);
         this.advertised = advertised;
     }
 
@@ -114,7 +116,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
     @Override
     public void handlerAdded(ChannelHandlerContext added) {
         context = added;
-        calls.enableEventLoopBatching(added.executor());
+        scope.calls().enableEventLoopBatching(added.executor());
     }
 
     @Override
@@ -207,10 +209,11 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
             int count = request instanceof SeataRequest.Merged merged ? merged.all().size() : 1;
             int bytes = body.length + count * REQUEST_OVERHEAD_BYTES;
             inFlightBytes += bytes;
-            calls.handle(
-                    request,
-                    registeredClient,
-                    response -> runOnLoop(() -> respond(channel, frame, bytes, response)));
+            scope.calls()
+                    .handle(
+                            request,
+                            registeredClient,
+                            response -> runOnLoop(() -> respond(channel, frame, bytes, response)));
             if (isSaturated()) {
                 channel.channel().config().setAutoRead(false);
             }
@@ -280,6 +283,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
                     remoteAddress(current),
                     rejection);
         } else {
+            scope = namespaces.in(login.namespace());
             InetSocketAddress local = (InetSocketAddress) current.channel().localAddress();
             SeataAddress address =
                     advertised == null
@@ -298,7 +302,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
                             () -> runOnLoop(this::onShutdown));
             for (String resource : register.resources().split(",", MAX_RESOURCES + 1)) {
                 if (!resource.isBlank() && ownResources.add(resource)) {
-                    resources.add(resource, this);
+                    scope.resources().add(resource, this);
                 }
             }
             if (ownResources.size() > MAX_RESOURCES) {
@@ -454,7 +458,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
     @Override
     public void channelInactive(ChannelHandlerContext channel) throws Exception {
         login.close();
-        ownResources.forEach(resource -> resources.remove(resource, this));
+        ownResources.forEach(resource -> scope.resources().remove(resource, this));
         Map<Integer, PendingBranchRequest> pending = new HashMap<>(pendingRequests);
         pendingRequests.clear();
         pending.values()

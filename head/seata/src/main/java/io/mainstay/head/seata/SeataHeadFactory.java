@@ -79,18 +79,16 @@ public final class SeataHeadFactory implements HeadFactory {
                 context.services().get(GlobalTransactionCoordinator.class);
         SettingValues settings = context.settings();
         Clock clock = context.platform().clock();
-        SeataResourceRegistry resources = new SeataResourceRegistry();
         TmRmPairing pairs = new TmRmPairing();
-        SagaRecovery sagas = new SagaRecovery(transactions);
-        transactions.registerCaller(
-                SeataBranchTarget.SCHEME,
-                new SeataBranchCaller(
+        Duration interval = Duration.ofMillis(settings.number(SeataSettings.UNDO_LOG_INTERVAL));
+        SeataNamespaces namespaces =
+                new SeataNamespaces(
                         transactions,
-                        resources,
-                        sagas,
-                        new UnknownXaBranchTracker(clock::nanoTime)));
-        SeataCalls calls =
-                new SeataCalls(transactions, context.services().get(RowLocks.class), clock, sagas);
+                        context.services().get(RowLocks.class),
+                        clock,
+                        settings.intValue(SeataSettings.UNDO_LOG_DAYS),
+                        interval);
+        transactions.registerCaller(SeataBranchTarget.SCHEME, namespaces);
         SeataAddress advertised = SeataAddress.parse(settings.text(SeataSettings.ADVERTISED_HOST));
         TcpServer<SeataConnection> server =
                 new TcpServer<>(
@@ -103,24 +101,17 @@ public final class SeataHeadFactory implements HeadFactory {
                             TcpPort.of(context, PORT, "seata"),
                             () ->
                                     new SeataConnection(
-                                            calls,
+                                            namespaces,
                                             new SeataLogin(
                                                     context.authenticator(ClientProtocol.SEATA),
                                                     pairs),
-                                            resources,
                                             advertised));
             List<Runnable> stops = announce(context, advertised, endpoint);
-            Duration interval = Duration.ofMillis(settings.number(SeataSettings.UNDO_LOG_INTERVAL));
-            UndoLogCleaner cleaner =
-                    new UndoLogCleaner(
-                            resources,
-                            transactions,
-                            clock,
-                            settings.intValue(SeataSettings.UNDO_LOG_DAYS),
-                            interval);
             Duration tick = interval.compareTo(CLEAN_TICK) < 0 ? interval : CLEAN_TICK;
             stops.add(
-                    context.platform().threads().every("seata-undo-log", tick, cleaner::tick)
+                    context.platform()
+                                    .threads()
+                                    .every("seata-undo-log", tick, namespaces::cleanUndoLogs)
                             ::close);
             return new Running(server, endpoint, stops);
         } catch (IOException bindFailure) {

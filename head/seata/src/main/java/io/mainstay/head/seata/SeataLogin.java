@@ -29,7 +29,7 @@ final class SeataLogin {
     /// A line of a registration's extra data.
     private static final Pattern ACCESS_KEY = Pattern.compile("(?m)^ak=(.+)$");
 
-    private static final Resource TRANSACTIONS = Resource.inDefault(ResourceType.TRANSACTION, "");
+    private static final Resource IN_DEFAULT = Resource.inDefault(ResourceType.TRANSACTION, "");
 
     private final Authenticator authenticator;
     private final ConnectionPrincipal user;
@@ -43,6 +43,9 @@ final class SeataLogin {
 
     /// The user that `tm` was registered with.
     private @Nullable Principal tmUser;
+
+    /// Set by the first accepted registration, and never changed.
+    private @Nullable String namespace;
 
     private boolean isLoggedIn;
     private boolean isClosed;
@@ -70,6 +73,7 @@ final class SeataLogin {
         String accessKey = accessKey(register);
         ClientLogin client = new ClientLogin(authenticator, remote, tls);
         if (!authenticator.isRequired()) {
+            namespace = namespace();
             done.accept("");
         } else if (accessKey != null) {
             client.authenticate(
@@ -83,6 +87,12 @@ final class SeataLogin {
                                                             register.isRm(),
                                                             key,
                                                             remote))));
+        } else if (register.isRm()
+                && !isLoggedIn
+                && !client.hasCertificate()
+                && pairs.isAmbiguous(key)) {
+            done.accept(
+                    "applications in several namespaces have the same host, application id and group: change seata.application-id or seata.tx-service-group");
         } else if (register.isRm() && (isImplicit || admitRm(key))) {
             done.accept("");
         } else if (client.implicitUser() instanceof Principal implicit) {
@@ -120,7 +130,10 @@ final class SeataLogin {
             return "the user 'guest' can log in only from this machine";
         }
         if (!authorize(principal)) {
-            return "its token needs the role ADMIN, OPERATOR or SERVICE, and the namespace 'default'";
+            return "its token needs the role ADMIN, OPERATOR or SERVICE, and rights in its home namespace";
+        }
+        if (namespace != null && !namespace.equals(principal.home())) {
+            return "it has already registered in another namespace";
         }
         logIn(principal);
         if (!isRm && tm == null && !isClosed) {
@@ -134,25 +147,51 @@ final class SeataLogin {
     private void logIn(Principal principal) {
         user.logIn(principal);
         isLoggedIn = true;
+        namespace = principal.home();
+    }
+
+    /// Returns the namespace of a client that has registered.
+    String namespace() {
+        return namespace == null ? Resource.DEFAULT_NAMESPACE : namespace;
+    }
+
+    private static Resource transactionsOf(Principal principal) {
+        return principal.home().equals(IN_DEFAULT.namespace())
+                ? IN_DEFAULT
+                : new Resource(ResourceType.TRANSACTION, principal.home(), "");
     }
 
     /// @param principal `null` for a deleted user
     private static boolean authorize(@Nullable Principal principal) {
         return principal != null
-                && Authorizer.authorize(principal, Action.WRITE, TRANSACTIONS).isAllowed();
+                && Authorizer.authorize(principal, Action.WRITE, transactionsOf(principal))
+                        .isAllowed();
     }
 
     /// Whether the user of this connection, or of the TM that admitted it, was deleted or may no
-    /// longer run transactions.
+    /// longer run transactions in the connection's namespace. Also true for an RM whose TM can no
+    /// longer be identified.
     boolean isRevoked() {
-        return isLoggedIn && !authorize(user.current());
+        if (!isLoggedIn) {
+            return false;
+        }
+        Principal current = user.current();
+        return current == null
+                || !authorize(current)
+                || !current.home().equals(namespace)
+                || (rm != null && tm == null && pairs.isAmbiguous(rm));
     }
 
     /// An RM registers again for each further resource.
     private boolean admitRm(Identity key) {
         if (rm == null && !isClosed) {
             Principal admitting =
-                    pairs.tryAddRm(key, each -> authorize(authenticator.refresh(each)));
+                    pairs.tryAddRm(
+                            key,
+                            each ->
+                                    authorize(authenticator.refresh(each))
+                                            && (namespace == null
+                                                    || namespace.equals(each.home())));
             if (admitting != null) {
                 rm = key;
                 logIn(admitting);

@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /// Admits resource managers (RMs) to a node that requires credentials. Thread-safe.
@@ -15,6 +17,9 @@ import java.util.function.Predicate;
 /// An application process has two connections to a node, and Seata's client sends its access key
 /// only on that of its transaction manager (TM). Each open, authenticated TM connection therefore
 /// admits one RM connection with the same host, application id and transaction service group.
+///
+/// If TMs of several namespaces have the same identity, an RM could belong to any of them, so none
+/// is admitted or kept.
 final class TmRmPairing {
 
     record Identity(String host, String application, String group) {}
@@ -23,8 +28,12 @@ final class TmRmPairing {
     private final Map<Identity, List<Principal>> tms = new HashMap<>();
     private final Map<Identity, Integer> rms = new HashMap<>();
 
+    /// The identities whose TMs are in several namespaces. Changed under this object's lock.
+    private final Set<Identity> ambiguous = ConcurrentHashMap.newKeySet();
+
     synchronized void addTm(Identity key, Principal user) {
         tms.computeIfAbsent(key, _ -> new ArrayList<>()).add(user);
+        updateAmbiguous(key);
     }
 
     synchronized void removeTm(Identity key, Principal user) {
@@ -32,6 +41,19 @@ final class TmRmPairing {
         if (users != null && users.remove(user) && users.isEmpty()) {
             tms.remove(key);
         }
+        updateAmbiguous(key);
+    }
+
+    private void updateAmbiguous(Identity key) {
+        if (tms.getOrDefault(key, List.of()).stream().map(Principal::home).distinct().count() > 1) {
+            ambiguous.add(key);
+        } else {
+            ambiguous.remove(key);
+        }
+    }
+
+    boolean isAmbiguous(Identity key) {
+        return !ambiguous.isEmpty() && ambiguous.contains(key);
     }
 
     /// Returns the user that the RM acts as, or `null` if every authenticated TM with this key
@@ -40,7 +62,7 @@ final class TmRmPairing {
     /// @param isValid whether the user of a TM is still authorized
     synchronized @Nullable Principal tryAddRm(Identity key, Predicate<Principal> isValid) {
         List<Principal> users = tms.getOrDefault(key, List.of());
-        if (rms.getOrDefault(key, 0) >= users.size()) {
+        if (rms.getOrDefault(key, 0) >= users.size() || isAmbiguous(key)) {
             return null;
         }
         Principal user = users.reversed().stream().filter(isValid).findFirst().orElse(null);

@@ -58,14 +58,14 @@ final class AdminServerCommands implements ZooKeeperAdminCommands {
     }
 
     @Override
-    public @Nullable Map<String, @Nullable Object> execute(String name) {
+    public @Nullable Map<String, @Nullable Object> execute(String name, String namespace) {
         String command = fullName(name);
         if (!NAMES.contains(command)) {
             return null;
         }
         Map<String, @Nullable Object> response = new LinkedHashMap<>();
         if (serverStats.coordination().isServing()) {
-            fill(command, response);
+            new AdminServerCommands(serverStats.in(namespace)).fill(command, response);
         }
         response.put("command", command);
         response.put(
@@ -113,7 +113,7 @@ final class AdminServerCommands implements ZooKeeperAdminCommands {
     }
 
     private List<Map<String, Object>> connections(boolean detailed) {
-        return serverStats.clients().all().stream()
+        return serverStats.connections().stream()
                 .map(client -> serverStats.connection(client, detailed))
                 .toList();
     }

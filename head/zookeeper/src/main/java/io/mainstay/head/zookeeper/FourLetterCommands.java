@@ -108,7 +108,7 @@ final class FourLetterCommands {
 
     private String connections(boolean detailed) {
         StringBuilder text = new StringBuilder();
-        for (ZooKeeperConnection client : clients.all()) {
+        for (ZooKeeperConnection client : serverStats.connections()) {
             ZooKeeperConnectionStats traffic = client.stats();
             text.append(
                     " %s[1](queued=%d,recved=%d,sent=%d"

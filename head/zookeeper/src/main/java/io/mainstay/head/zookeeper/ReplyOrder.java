@@ -2,6 +2,7 @@ package io.mainstay.head.zookeeper;
 
 import io.mainstay.platform.Clock;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 
 import org.jspecify.annotations.Nullable;
 
@@ -87,6 +88,11 @@ final class ReplyOrder {
                 reply = response;
             }
         }
+
+        /// Completes a step that the client did not request.
+        void completeWithoutResponse() {
+            reply = Unpooled.EMPTY_BUFFER;
+        }
     }
 
     /// @param response executes the read once all earlier requests have completed
@@ -150,7 +156,9 @@ final class ReplyOrder {
         }
         requests.remove();
         exclusive = first == exclusive ? null : exclusive;
-        sender.send(first.reply, clock.nanoTime() - first.receivedNanos);
+        if (first.reply.isReadable()) {
+            sender.send(first.reply, clock.nanoTime() - first.receivedNanos);
+        }
         return true;
     }
 

@@ -131,6 +131,7 @@ final class ZnodeAnnouncer implements AddressAnnouncer {
                     NOT_EMPTY,
                     BAD_ARGUMENTS,
                     QUOTA_EXCEEDED,
+                    NAMESPACE_QUOTA_EXCEEDED,
                     TREE_FULL ->
                     true;
             default -> false;

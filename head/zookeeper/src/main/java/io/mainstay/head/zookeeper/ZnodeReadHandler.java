@@ -34,15 +34,16 @@ final class ZnodeReadHandler {
     /// znode thousands of times.
     private static final int MAX_MULTI_READ_BYTES = 40 << 20;
 
-    private final WatchManager watches;
+    private final Supplier<WatchManager> watches;
     private final ZnodeWatcher watcher;
     private final ZooKeeperReplyEncoder replies;
     private final Supplier<List<AclIdentity>> identities;
 
+    /// @param watches supplies those of the client's namespace
     /// @param watcher the owner of the watches that reads set
     /// @param identities the client's authenticated identities
     ZnodeReadHandler(
-            WatchManager watches,
+            Supplier<WatchManager> watches,
             ZnodeWatcher watcher,
             ZooKeeperReplyEncoder replies,
             Supplier<List<AclIdentity>> identities) {
@@ -67,7 +68,7 @@ final class ZnodeReadHandler {
             }
             case OpCode.GET_ACL, OpCode.GET_ALL_CHILDREN_NUMBER -> {
                 String path = in.readString();
-                yield () -> respond(xid, type, path, watches.tree());
+                yield () -> respond(xid, type, path, watches.get().tree());
             }
             case OpCode.MULTI_READ -> {
                 List<MultiReadOp> ops = decodeMultiRead(in);
@@ -79,13 +80,13 @@ final class ZnodeReadHandler {
 
     private ZnodeTree read(int type, String path, boolean watch) {
         if (!watch) {
-            return watches.tree();
+            return watches.get().tree();
         }
         Predicate<Znode> canRead = node -> allows(node, Acl.READ);
         return switch (type) {
-            case OpCode.EXISTS -> watches.exists(path, watcher, canRead);
-            case OpCode.GET_DATA -> watches.readData(path, watcher, canRead);
-            default -> watches.readChildren(path, watcher, canRead);
+            case OpCode.EXISTS -> watches.get().exists(path, watcher, canRead);
+            case OpCode.GET_DATA -> watches.get().readData(path, watcher, canRead);
+            default -> watches.get().readChildren(path, watcher, canRead);
         };
     }
 
@@ -168,7 +169,7 @@ final class ZnodeReadHandler {
     }
 
     private ByteBuf respond(int xid, List<MultiReadOp> ops) {
-        ZnodeTree tree = watches.tree();
+        ZnodeTree tree = watches.get().tree();
         ByteBuf response =
                 replies.success(
                         xid,

@@ -159,7 +159,7 @@ final class ZooKeeperAuthentication {
     }
 
     private void respond(int xid, String scheme, boolean success, PendingRequest request) {
-        long zxid = head.coordination().tree().zxid();
+        long zxid = connection.binding().coordination().tree().zxid();
         if (success) {
             if (identities.authenticated().contains(AclIdentity.SUPER)) {
                 authorizer.logInConfigured("super");
@@ -202,7 +202,7 @@ final class ZooKeeperAuthentication {
 
     /// Completes the request unless the step is denied.
     private AuthResult evaluateSasl(int xid, byte[] token, PendingRequest request) {
-        long zxid = head.coordination().tree().zxid();
+        long zxid = connection.binding().coordination().tree().zxid();
         try {
             SaslServer server = sasl == null ? head.saslUsers().newServer() : sasl;
             if (server == null) {
@@ -229,7 +229,7 @@ final class ZooKeeperAuthentication {
             // The client authenticates again when it reconnects.
             connection.close();
         } else if (result instanceof AuthResult.Denied) {
-            long zxid = head.coordination().tree().zxid();
+            long zxid = connection.binding().coordination().tree().zxid();
             // The Java client ignores the error code. It reports AuthFailed for a null token, and
             // takes a response without a token for a broken connection.
             connection.sendAndClose(

@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// must first log in. Confined to the connection's event loop.
 final class ZooKeeperAuthorizer {
 
-    private static final Resource ZNODES = Resource.inDefault(ResourceType.ZNODE, "");
-
     private final Authenticator authenticator;
     private final ConnectionPrincipal user;
 
@@ -34,6 +32,9 @@ final class ZooKeeperAuthorizer {
 
     /// Finds the implicit user; `null` once it has, so that losing access is final.
     private @Nullable ClientLogin implicitLogin;
+
+    /// Cached, so that a request allocates nothing.
+    private Resource znodes = Resource.inDefault(ResourceType.ZNODE, "");
 
     ZooKeeperAuthorizer(Authenticator authenticator) {
         this.authenticator = authenticator;
@@ -89,6 +90,33 @@ final class ZooKeeperAuthorizer {
             return true;
         }
         Principal principal = principal();
-        return principal != null && Authorizer.authorize(principal, action, ZNODES).isAllowed();
+        return principal != null
+                && Authorizer.authorize(principal, action, znodesOf(principal)).isAllowed();
+    }
+
+    private Resource znodesOf(Principal principal) {
+        if (!znodes.namespace().equals(principal.home())) {
+            znodes = new Resource(ResourceType.ZNODE, principal.home(), "");
+        }
+        return znodes;
+    }
+
+    /// Returns the client's namespace, or `null` if it must log in first.
+    @Nullable String home() {
+        if (!authenticator.isRequired()) {
+            return Resource.DEFAULT_NAMESPACE;
+        }
+        Principal principal = principal();
+        return principal == null ? null : principal.home();
+    }
+
+    /// Like [#home], but `null` if the client may not read there. Writes no audit log.
+    @Nullable String readableHome() {
+        Principal principal = principal();
+        boolean isDenied =
+                authenticator.isRequired()
+                        && principal != null
+                        && !Authorizer.isAllowed(principal, Action.READ, znodesOf(principal));
+        return isDenied ? null : home();
     }
 }

@@ -70,6 +70,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
 
     private final ZooKeeperConnectionStats stats = new ZooKeeperConnectionStats();
     private final ReplyOrder order;
+    private final NamespaceBinding binding;
     private final long connectedAtMs;
     private volatile @Nullable Channel channel;
     private volatile SessionOutcome.@Nullable Open session;
@@ -97,6 +98,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
 
     ZooKeeperConnection(ZooKeeperHead head) {
         this.head = head;
+        this.binding = new NamespaceBinding(this, head.coordination());
         this.decoder = new ZooKeeperFrameDecoder(head.coordination().limits().requestBytes());
         this.order =
                 new ReplyOrder(
@@ -209,6 +211,10 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
         return Check.present(authentication, "The connection has no channel yet");
     }
 
+    NamespaceBinding binding() {
+        return binding;
+    }
+
     ReplyOrder order() {
         return order;
     }
@@ -318,7 +324,9 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
                 requestHandler().handle(frame);
             } else {
                 stats.received(OpCode.CREATE_SESSION, 0);
-                handshake = new SessionHandshake(this, head, ZooKeeperConnectRequest.decode(frame));
+                ZooKeeperConnectRequest request = ZooKeeperConnectRequest.decode(frame);
+                binding.onConnectRequest(request);
+                handshake = new SessionHandshake(this, head, request);
                 handshake.start();
             }
         } catch (MalformedRecordException | IndexOutOfBoundsException malformed) {
@@ -383,8 +391,8 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
     /// Sends a watch event. Clients read again after an event, and no further event may come for a
     /// long time, so that read must see the change.
     private void sendEvent(WatchEvent event) {
-        head.coordination().watches().markNotified(event.zxid());
-        if (!authentication().authorizer().canRead()) {
+        binding.coordination().watches().markNotified(event.zxid());
+        if (!binding.canRead()) {
             // Its user was deleted or demoted. A client must not believe that it still watches.
             onSessionLost();
         } else if (event.acl().allows(Acl.READ, authentication().identities())) {
@@ -397,7 +405,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
         long zxid = ZooKeeperReplyEncoder.zxid(response);
         if (zxid == ZooKeeperReplyEncoder.ZXID_AT_SEND_TIME) {
             // A write whose response is still pending may have a lower zxid than the tree.
-            zxid = order.size() == 0 ? head.coordination().tree().zxid() : lastSentZxid;
+            zxid = order.size() == 0 ? binding.coordination().tree().zxid() : lastSentZxid;
             ZooKeeperReplyEncoder.setZxid(response, zxid);
         }
         lastSentZxid = zxid;
@@ -463,7 +471,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        head.coordination().watches().remove(this);
+        binding.coordination().watches().remove(this);
         head.connections().unregister(this, address);
         SessionOutcome.Open established = session;
         if (established != null) {

@@ -7,6 +7,7 @@ import io.mainstay.coordination.api.WriteOutcome;
 import io.mainstay.coordination.tree.Acl;
 import io.mainstay.coordination.tree.AclIdentity;
 import io.mainstay.coordination.watch.WatchKind;
+import io.mainstay.coordination.watch.WatchManager;
 import io.mainstay.coordination.watch.WatchManager.ResumedWatches;
 import io.mainstay.head.zookeeper.ReplyOrder.PendingRequest;
 import io.mainstay.head.zookeeper.wire.JuteReader;
@@ -30,10 +31,18 @@ final class ZooKeeperRequestHandler {
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperRequestHandler.class);
 
     private final ZooKeeperConnection connection;
+
+    /// Serves the requests about the session, which are the same in every namespace.
     private final Coordination coordination;
+
+    private final NamespaceBinding binding;
     private final ZooKeeperReplyEncoder replies;
     private final ZnodeReadHandler reads;
-    private final SessionWriter writer;
+
+    /// Replaced when the connection is bound to a namespace, which is before its first write.
+    private SessionWriter writer;
+
+    private boolean isWriterBound;
 
     /// Wakes the connection, so that it retries its waiting requests.
     private final Runnable onCapacity;
@@ -41,13 +50,14 @@ final class ZooKeeperRequestHandler {
     ZooKeeperRequestHandler(ZooKeeperConnection connection, Coordination coordination) {
         this.connection = connection;
         this.coordination = coordination;
+        this.binding = connection.binding();
         this.replies = connection.replies();
         SessionOutcome.Open session = connection.session();
         this.writer = coordination.writer(session.session(), session.generation());
         this.onCapacity = () -> connection.execute(() -> {});
         this.reads =
                 new ZnodeReadHandler(
-                        coordination.watches(),
+                        this::watches,
                         connection,
                         replies,
                         () -> connection.authentication().identities());
@@ -59,7 +69,11 @@ final class ZooKeeperRequestHandler {
     }
 
     private long zxid() {
-        return coordination.tree().zxid();
+        return binding.coordination().tree().zxid();
+    }
+
+    private WatchManager watches() {
+        return binding.coordination().watches();
     }
 
     /// Handles one request. The caller keeps ownership of the frame.
@@ -91,9 +105,10 @@ final class ZooKeeperRequestHandler {
     /// Queues a response that exposes tree state. A client without read permission gets `NO_AUTH`
     /// instead.
     private void respondIfAuthorized(int xid, Supplier<ByteBuf> response) {
+        binding.beforeZnodeRequest();
         respond(
                 () ->
-                        connection.authentication().authorizer().canRead()
+                        binding.canRead()
                                 ? response.get()
                                 : replies.headerOnly(xid, zxid(), ZooKeeperErrorCode.NO_AUTH));
     }
@@ -116,8 +131,14 @@ final class ZooKeeperRequestHandler {
             case OpCode.PING -> ping(xid);
             case OpCode.CLOSE_SESSION -> closeSession(xid);
             case OpCode.SYNC -> sync(xid, in.readString());
-            case OpCode.AUTH -> connection.authentication().handleAuth(xid, in);
-            case OpCode.SASL -> connection.authentication().handleSasl(xid, in);
+            case OpCode.AUTH -> {
+                binding.onLoginRequest();
+                connection.authentication().handleAuth(xid, in);
+            }
+            case OpCode.SASL -> {
+                binding.onLoginRequest();
+                connection.authentication().handleSasl(xid, in);
+            }
             case OpCode.SET_WATCHES, OpCode.SET_WATCHES_2 ->
                     setWatches(xid, type == OpCode.SET_WATCHES_2, in);
             case OpCode.ADD_WATCH -> addWatch(xid, in.readString(), in.readInt());
@@ -193,17 +214,23 @@ final class ZooKeeperRequestHandler {
                                     out -> out.writeInt(-1).writeBool(true).writeInt(-1)));
             return;
         }
+        binding.beforeZnodeRequest();
         connection.order().submitWrite(bytes, request -> write(xid, writeRequest, request));
     }
 
     private void write(int xid, ZnodeWriteRequest writeRequest, PendingRequest request) {
-        if (!connection.authentication().authorizer().canWrite()) {
+        if (!binding.canWrite()) {
             request.complete(
                     replies.headerOnly(
                             xid,
                             ZooKeeperReplyEncoder.ZXID_AT_SEND_TIME,
                             ZooKeeperErrorCode.NO_AUTH));
             return;
+        }
+        if (!isWriterBound) {
+            isWriterBound = true;
+            SessionOutcome.Open session = connection.session();
+            writer = binding.coordination().writer(session.session(), session.generation());
         }
         writer.write(
                 connection.authentication().identities(),
@@ -226,6 +253,9 @@ final class ZooKeeperRequestHandler {
     /// A write that waits for a new leader therefore does not make the client time out. A node that
     /// cannot confirm the session closes the connection.
     private void ping(int xid) {
+        if (binding.closeIfHomeChanged()) {
+            return;
+        }
         coordination.heartbeat(
                 connection.session().session(),
                 isAlive -> {
@@ -302,15 +332,15 @@ final class ZooKeeperRequestHandler {
                         children,
                         includesPersistent ? in.readStrings() : List.of(),
                         includesPersistent ? in.readStrings() : List.of());
+        binding.beforeZnodeRequest();
         respond(() -> setWatches(xid, resumed));
     }
 
     private ByteBuf setWatches(int xid, ResumedWatches resumed) {
-        if (connection.authentication().authorizer().canRead()) {
+        if (binding.canRead()) {
             List<AclIdentity> identities = connection.authentication().identities();
             long zxid =
-                    coordination
-                            .watches()
+                    watches()
                             .restoreWatches(
                                     resumed,
                                     connection,
@@ -336,7 +366,7 @@ final class ZooKeeperRequestHandler {
                 () ->
                         replies.success(
                                 xid,
-                                coordination.watches().add(path, kind, connection).zxid(),
+                                watches().add(path, kind, connection).zxid(),
                                 // Clients expect an error record with the code OK here.
                                 out -> out.writeInt(ZooKeeperErrorCode.OK)));
     }
@@ -355,8 +385,8 @@ final class ZooKeeperRequestHandler {
                 () -> {
                     boolean found =
                             remove
-                                    ? coordination.watches().remove(path, kinds, connection)
-                                    : coordination.watches().has(path, kinds, connection);
+                                    ? watches().remove(path, kinds, connection)
+                                    : watches().has(path, kinds, connection);
                     return replies.headerOnly(
                             xid,
                             zxid(),
@@ -365,6 +395,7 @@ final class ZooKeeperRequestHandler {
     }
 
     private void ephemerals(int xid, String prefix) {
+        binding.beforeZnodeRequest();
         connection
                 .order()
                 .submitAsync(
@@ -381,6 +412,10 @@ final class ZooKeeperRequestHandler {
     }
 
     private ByteBuf ephemerals(int xid, String prefix, List<String> paths) {
+        if (!binding.canRead()) {
+            return replies.headerOnly(
+                    xid, ZooKeeperReplyEncoder.ZXID_AT_SEND_TIME, ZooKeeperErrorCode.NO_AUTH);
+        }
         List<String> matching = paths.stream().filter(path -> path.startsWith(prefix)).toList();
         return replies.success(
                 xid, ZooKeeperReplyEncoder.ZXID_AT_SEND_TIME, out -> out.writeStrings(matching));

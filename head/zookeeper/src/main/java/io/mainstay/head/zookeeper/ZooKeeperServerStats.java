@@ -23,6 +23,25 @@ record ZooKeeperServerStats(
         Map<String, Object> configuration,
         Supplier<Map<String, Object>> serverMetrics) {
 
+    /// Returns the stats whose znodes, sessions, watches and connection lists are those of another
+    /// namespace.
+    ZooKeeperServerStats in(String namespace) {
+        return new ZooKeeperServerStats(
+                coordination.in(namespace), clients, version, configuration, serverMetrics);
+    }
+
+    /// Returns the connections of this namespace. Those that are not bound yet are in `default`.
+    List<ZooKeeperConnection> connections() {
+        return clients.all().stream()
+                .filter(
+                        client ->
+                                client.binding()
+                                        .coordination()
+                                        .namespace()
+                                        .equals(coordination.namespace()))
+                .toList();
+    }
+
     /// `standalone`, `leader` or `follower`.
     String state() {
         return switch (coordination.mode()) {

@@ -1,5 +1,6 @@
 package io.mainstay.head.zookeeper;
 
+import io.mainstay.common.NamespaceQuota;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationLimits;
 import io.mainstay.coordination.service.CoordinationService;
@@ -46,7 +47,8 @@ final class SimulatedZooKeeperServer {
                         new PeerRpc(link),
                         1,
                         new CoordinationLimits(100, SESSION_MS, 1 << 20, 1_000, 60_000),
-                        new TreeMemoryLimit(Long.MAX_VALUE, () -> 0));
+                        new TreeMemoryLimit(Long.MAX_VALUE, () -> 0),
+                        NamespaceQuota.Lookup.NONE);
         host.every(TICK, service::tick);
         Coordination coordination = withoutIterationBatching(service);
         ZooKeeperConnectionRegistry clients = new ZooKeeperConnectionRegistry(Integer.MAX_VALUE);

@@ -2,6 +2,7 @@ package io.mainstay.transactions.topic.state;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.QualifiedName;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.TableMachine;
 import io.mainstay.transactions.api.MessageTopic;
@@ -68,7 +69,7 @@ public final class MessageTopicMachine
             return new Rejected(
                     false,
                     "Cannot subscribe to topic %s: the limit of %d subscribers is reached"
-                            .formatted(name, all.size()));
+                            .formatted(QualifiedName.nameOf(name), all.size()));
         }
         put(new MessageTopic(name, topic.version() + 1, all));
         return new Done();

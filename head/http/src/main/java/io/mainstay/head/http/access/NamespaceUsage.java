@@ -1,6 +1,9 @@
 package io.mainstay.head.http.access;
 
 import io.mainstay.access.api.Quota;
+import io.mainstay.coordination.api.Coordination;
+import io.mainstay.coordination.api.CoordinationTrees;
+import io.mainstay.coordination.tree.ZnodeTree;
 import io.mainstay.gateway.api.Gateway;
 import io.mainstay.gateway.route.RouteNamespaces;
 import io.mainstay.head.http.router.AdminContext;
@@ -8,6 +11,7 @@ import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.namespace.TopicNamespace;
 import io.mainstay.topics.namespace.TopicNamespaces;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 
 import java.util.List;
 import java.util.Map;
@@ -68,6 +72,37 @@ final class NamespaceUsage {
                     RouteNamespaces.count(gateway.versions().getLast().plan())
                             .getOrDefault(namespace, 0L));
         }
+        addCoordination(namespace, usage);
+        GlobalTransactionCoordinator transactions =
+                context.find(GlobalTransactionCoordinator.class);
+        if (transactions != null) {
+            GlobalTransactionCoordinator own = transactions.in(namespace);
+            usage.put(Quota.TRANSACTIONS.externalName(), own.openCount());
+            usage.put(Quota.JOBS.externalName(), (long) own.jobs().all().size());
+            usage.put("dtm-topics", (long) own.topics().all().size());
+        }
         return usage;
+    }
+
+    /// Adds the sums over all znode trees.
+    private void addCoordination(String namespace, Map<String, Long> usage) {
+        CoordinationTrees trees = context.find(CoordinationTrees.class);
+        for (int number = 1; trees != null && number <= CoordinationTrees.MAX_TREES; number++) {
+            Coordination tree = trees.tree(number);
+            if (tree != null) {
+                Coordination own = tree.in(namespace);
+                usage.merge(
+                        Quota.ZNODES.externalName(),
+                        own.tree().count() - ZnodeTree.SYSTEM_ZNODES,
+                        Long::sum);
+                usage.merge(
+                        Quota.LOCKS.externalName(), (long) own.locks().locks().size(), Long::sum);
+                usage.merge(
+                        Quota.COUNTERS.externalName(),
+                        (long) own.locks().counters().size(),
+                        Long::sum);
+                usage.merge("bloom-filters", (long) own.filters().addCounts().size(), Long::sum);
+            }
+        }
     }
 }

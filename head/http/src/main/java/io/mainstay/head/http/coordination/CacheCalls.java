@@ -1,6 +1,7 @@
 package io.mainstay.head.http.coordination;
 
 import io.mainstay.access.api.Action;
+import io.mainstay.access.api.Quota;
 import io.mainstay.access.api.ResourceType;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.SharedCaches;
@@ -39,7 +40,7 @@ final class CacheCalls {
                 factory.route(
                         HttpMethod.GET,
                         "caches",
-                        AdminPermission.inDefault(Action.MONITOR, ResourceType.CACHE),
+                        AdminPermission.inRequestedNamespace(Action.MONITOR, ResourceType.CACHE),
                         ResponseType.pageOf(CacheJson.class),
                         CacheCalls::list),
                 factory.route(
@@ -106,11 +107,15 @@ final class CacheCalls {
                     body.rejectUnknownFields();
                     coordination
                             .caches()
-                            .lookup(lookup, request.onLoop(found -> onLookup(request, found)));
+                            .lookup(
+                                    lookup,
+                                    request.onLoop(
+                                            found -> onLookup(request, coordination, found)));
                 });
     }
 
-    private static void onLookup(AdminRequest request, LookupResult found) {
+    private static void onLookup(
+            AdminRequest request, Coordination coordination, LookupResult found) {
         switch (found) {
             case LookupResult.Hit(String text) -> request.respond(200, new CachedValueJson(text));
             case LookupResult.Miss(long token) ->
@@ -118,6 +123,8 @@ final class CacheCalls {
             case LookupResult.Busy _ ->
                     request.respondError(
                             409, "still-loading", "another client is still loading this key", "");
+            case LookupResult.QuotaExceeded _ ->
+                    CoordinationRouteFactory.respondOverQuota(request, coordination, Quota.ZNODES);
             case LookupResult.Unavailable(String reason) ->
                     request.respondError(503, "UNAVAILABLE", reason, "");
         }

@@ -4,7 +4,6 @@ import io.mainstay.access.api.Action;
 import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
 import io.mainstay.head.http.router.AdminPermission;
-import io.mainstay.head.http.router.AdminRequest;
 
 /// The permissions that the coordination routes declare.
 final class CoordinationPermissions {
@@ -17,23 +16,12 @@ final class CoordinationPermissions {
     static final AdminPermission USE_LOCKS = unnamed(Action.WRITE, ResourceType.LOCK);
 
     static final AdminPermission USE_CACHE =
-            new AdminPermission(Action.WRITE, CoordinationPermissions::cache);
+            AdminPermission.inRequestedNamespace(Action.WRITE, ResourceType.CACHE);
 
     private CoordinationPermissions() {}
 
     /// Omits the name, because a path can contain a session's key, which must not be logged.
     private static AdminPermission unnamed(Action action, ResourceType type) {
-        return new AdminPermission(action, _ -> Resource.inDefault(type, ""));
-    }
-
-    /// Every cache is in `default`. One that is named `NAMESPACE:name` is also in that namespace.
-    private static Resource cache(AdminRequest request) {
-        String name = request.pathParam(0);
-        for (String namespace : request.principal().namespaces()) {
-            if (name.startsWith(namespace + ":")) {
-                return new Resource(ResourceType.CACHE, namespace, name);
-            }
-        }
-        return Resource.inDefault(ResourceType.CACHE, name);
+        return new AdminPermission(action, request -> new Resource(type, request.namespace(), ""));
     }
 }

@@ -1,5 +1,6 @@
 package io.mainstay.head.http.coordination;
 
+import io.mainstay.access.api.Quota;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationTrees;
 import io.mainstay.head.http.router.AdminPermission;
@@ -20,9 +21,19 @@ record CoordinationRouteFactory(@Nullable CoordinationTrees trees) {
 
     static final String PATH = "/api/v1/coordination/";
 
-    /// Handles a request for the selected tree.
+    /// Handles a request for the selected tree and namespace.
     interface CoordinationHandler {
         void run(AdminRequest request, Coordination coordination) throws BadRequestException;
+    }
+
+    /// Responds to a creation that the quota of the namespace has rejected.
+    static void respondOverQuota(AdminRequest request, Coordination coordination, Quota kind) {
+        String namespace = coordination.namespace();
+        request.respondError(
+                409,
+                "quota",
+                kind.exceededMessage(namespace, request.access().quota(namespace, kind)),
+                "");
     }
 
     /// @param path relative to [#PATH]
@@ -58,7 +69,7 @@ record CoordinationRouteFactory(@Nullable CoordinationTrees trees) {
                                         .formatted(number),
                                 "");
                     } else {
-                        handler.run(request, coordination);
+                        handler.run(request, coordination.in(request.namespace()));
                     }
                 });
     }

@@ -3,7 +3,6 @@ package io.mainstay.head.http.coordination;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.SessionView;
 import io.mainstay.head.base.ZooKeeperAdminCommands;
-import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
@@ -38,13 +37,13 @@ final class CoordinationSessionCalls {
                 factory.route(
                         HttpMethod.GET,
                         "sessions",
-                        AdminPermission.MONITOR_CLUSTER,
+                        CoordinationPermissions.MONITOR_ZNODES,
                         ResponseType.pageOf(ClientSessionJson.class),
                         this::list),
                 factory.route(
                         HttpMethod.GET,
                         "sessions/{session}",
-                        AdminPermission.MONITOR_CLUSTER,
+                        CoordinationPermissions.MONITOR_ZNODES,
                         ResponseType.of(ClientSessionDetailsJson.class),
                         this::show));
     }

@@ -2,6 +2,7 @@ package io.mainstay.head.http.coordination;
 
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.SessionOutcome;
+import io.mainstay.coordination.api.SessionView;
 import io.mainstay.head.http.router.AdminRequest;
 
 import org.jspecify.annotations.Nullable;
@@ -57,7 +58,10 @@ record CoordinationSessionKey(long session, byte[] password) {
     }
 
     private boolean isValidLocally(Coordination coordination) {
-        return coordination.isSessionValid(session, password);
+        SessionView view = coordination.session(session);
+        return view != null
+                && view.namespace().equals(coordination.namespace())
+                && coordination.isSessionValid(session, password);
     }
 
     private static void respondNotFound(AdminRequest request) {

@@ -1,6 +1,8 @@
 package io.mainstay.head.http.coordination;
 
+import io.mainstay.access.api.Quota;
 import io.mainstay.coordination.api.Coordination;
+import io.mainstay.coordination.api.DistributedLocks;
 import io.mainstay.coordination.api.LockOutcome;
 import io.mainstay.coordination.api.LockRequest;
 import io.mainstay.coordination.api.LockView;
@@ -236,7 +238,11 @@ final class LockAndCounterCalls {
                                                             data),
                                                     waitMs,
                                                     request.onLoop(
-                                                            outcome -> respond(request, outcome))));
+                                                            outcome ->
+                                                                    respond(
+                                                                            request,
+                                                                            coordination,
+                                                                            outcome))));
                 });
     }
 
@@ -254,10 +260,12 @@ final class LockAndCounterCalls {
                                         key.session(),
                                         request.pathParam(0),
                                         holder,
-                                        request.onLoop(outcome -> respond(request, outcome))));
+                                        request.onLoop(
+                                                outcome ->
+                                                        respond(request, coordination, outcome))));
     }
 
-    static void respond(AdminRequest request, LockOutcome outcome) {
+    static void respond(AdminRequest request, Coordination coordination, LockOutcome outcome) {
         switch (outcome) {
             case LockOutcome.Granted(long token) -> request.respond(200, new GrantedJson(token));
             case LockOutcome.Released _ -> request.respond(200, new ReleasedJson(true));
@@ -268,6 +276,9 @@ final class LockAndCounterCalls {
                             "busy",
                             "the lock is held by another client",
                             "a retry of the same request, to keep waiting");
+            case LockOutcome.Rejected(var reason)
+                    when reason == LockOutcome.Reason.QUOTA_EXCEEDED ->
+                    CoordinationRouteFactory.respondOverQuota(request, coordination, Quota.LOCKS);
             case LockOutcome.Rejected(var reason) ->
                     request.respondError(status(reason), reason.name(), errorMessage(reason), "");
         }
@@ -276,7 +287,7 @@ final class LockAndCounterCalls {
     private static int status(LockOutcome.Reason reason) {
         return switch (reason) {
             case SESSION_EXPIRED -> 404;
-            case OTHER_SIZE -> 409;
+            case OTHER_SIZE, QUOTA_EXCEEDED -> 409;
             case BAD_REQUEST -> 400;
             case TOO_MANY, UNAVAILABLE, UNKNOWN -> 503;
         };
@@ -289,7 +300,7 @@ final class LockAndCounterCalls {
             case BAD_REQUEST ->
                     "invalid lock request: names must have 1 to %d characters, data at most %d, and permits must be 0 to 'of'"
                             .formatted(LockRequest.MAX_NAME_CHARS, LockRequest.MAX_DATA_CHARS);
-            case TOO_MANY -> "too many locks, or too many requests for this lock";
+            case TOO_MANY, QUOTA_EXCEEDED -> "too many locks, or too many requests for this lock";
             case UNAVAILABLE ->
                     "the node is temporarily unavailable for writes: nothing was changed";
             case UNKNOWN -> "the outcome is unknown: retry the same request to find out";
@@ -333,7 +344,8 @@ final class LockAndCounterCalls {
                                         name,
                                         delta,
                                         request.onLoop(
-                                                value -> respondCounter(request, name, value)));
+                                                value ->
+                                                        onAdd(request, coordination, name, value)));
                     } else {
                         coordination
                                 .locks()
@@ -342,17 +354,38 @@ final class LockAndCounterCalls {
                                         delta,
                                         min,
                                         request.onLoop(
-                                                value -> onBoundedAdd(request, name, value)));
+                                                value ->
+                                                        onBoundedAdd(
+                                                                request,
+                                                                coordination,
+                                                                name,
+                                                                value)));
                     }
                 });
     }
 
     private static void onBoundedAdd(
-            AdminRequest request, String name, @Nullable OptionalLong value) {
+            AdminRequest request,
+            Coordination coordination,
+            String name,
+            @Nullable OptionalLong value) {
         if (value != null && value.isEmpty()) {
             request.respondError(409, "too-little", "the counter would fall below 'least'", "");
         } else {
-            respondCounter(request, name, value == null ? null : value.getAsLong());
+            onAdd(request, coordination, name, value == null ? null : value.getAsLong());
+        }
+    }
+
+    private static void onAdd(
+            AdminRequest request, Coordination coordination, String name, @Nullable Long value) {
+        DistributedLocks locks = coordination.locks();
+        if (value == null
+                && locks.counter(name) == 0
+                && locks.counters().size()
+                        >= request.access().quota(coordination.namespace(), Quota.COUNTERS)) {
+            CoordinationRouteFactory.respondOverQuota(request, coordination, Quota.COUNTERS);
+        } else {
+            respondCounter(request, name, value);
         }
     }
 

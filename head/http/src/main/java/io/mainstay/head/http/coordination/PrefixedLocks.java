@@ -42,7 +42,7 @@ final class PrefixedLocks {
                                         request.onLoop(
                                                 outcome ->
                                                         LockAndCounterCalls.respond(
-                                                                request, outcome))));
+                                                                request, coordination, outcome))));
     }
 
     /// @param holderParameter the query parameter that names the holder
@@ -64,6 +64,6 @@ final class PrefixedLocks {
                                         request.onLoop(
                                                 outcome ->
                                                         LockAndCounterCalls.respond(
-                                                                request, outcome))));
+                                                                request, coordination, outcome))));
     }
 }

@@ -1,5 +1,6 @@
 package io.mainstay.head.http.coordination;
 
+import io.mainstay.access.api.Quota;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.CreateMode;
@@ -256,9 +257,11 @@ final class ZnodeCalls {
                         outcome -> {
                             AdminAuditLog.log(
                                     request.principal(),
-                                    "%d changes at znode %s".formatted(changes.size(), path),
+                                    "%d changes at znode %s".formatted(changes.size(), path)
+                                            + AdminAuditLog.namespaceSuffix(
+                                                    coordination.namespace()),
                                     firstError(outcome) == null ? "done" : "rejected");
-                            respond(request, path, outcome);
+                            respond(request, coordination, path, outcome);
                         }));
     }
 
@@ -272,7 +275,8 @@ final class ZnodeCalls {
         return null;
     }
 
-    private static void respond(AdminRequest request, String path, WriteOutcome outcome) {
+    private static void respond(
+            AdminRequest request, Coordination coordination, String path, WriteOutcome outcome) {
         CoordinationError error = firstError(outcome);
         if (error == null) {
             request.respond(200, new ChangedZnodesJson(path, outcome.results().size()));
@@ -298,6 +302,8 @@ final class ZnodeCalls {
                             "");
             case QUOTA_EXCEEDED ->
                     request.respondError(409, error.name(), "the change would exceed a quota", "");
+            case NAMESPACE_QUOTA_EXCEEDED ->
+                    CoordinationRouteFactory.respondOverQuota(request, coordination, Quota.ZNODES);
             case TREE_FULL ->
                     request.respondError(
                             409,

@@ -3,6 +3,7 @@ package io.mainstay.head.http.coordination;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.ImportOutcome;
 import io.mainstay.coordination.api.ImportedZnode;
+import io.mainstay.coordination.tree.Acl;
 import io.mainstay.coordination.tree.TreeCursor;
 import io.mainstay.coordination.tree.Znode;
 import io.mainstay.coordination.tree.ZnodePath;
@@ -24,6 +25,9 @@ import java.util.function.Consumer;
 /// Both use the same JSON format for a znode. Paths are sent in the body, because they may be too
 /// long for a URL.
 final class ZnodeTransferCalls {
+
+    /// The subtree in which the node keeps caches and the state of gateway filters.
+    private static final String INTERNAL = "/mainstay";
 
     private static final int MAX_ZNODES = 1_000;
     private static final int PAGE_BYTES = 1 << 20;
@@ -64,7 +68,13 @@ final class ZnodeTransferCalls {
                     coordination.importZnodes(
                             zxid,
                             znodes,
-                            request.onLoop(outcome -> respond(request, znodes.size(), outcome)));
+                            request.onLoop(
+                                    outcome ->
+                                            respond(
+                                                    request,
+                                                    coordination,
+                                                    znodes.size(),
+                                                    outcome)));
                 });
     }
 
@@ -100,10 +110,12 @@ final class ZnodeTransferCalls {
         return znode.intValue(name, Integer.MIN_VALUE, Integer.MAX_VALUE, 0);
     }
 
-    private static void respond(AdminRequest request, int count, ImportOutcome outcome) {
+    private static void respond(
+            AdminRequest request, Coordination coordination, int count, ImportOutcome outcome) {
         AdminAuditLog.log(
                 request.principal(),
-                "import of %d znodes".formatted(count),
+                "import of %d znodes".formatted(count)
+                        + AdminAuditLog.namespaceSuffix(coordination.namespace()),
                 outcome instanceof ImportOutcome.Imported ? "done" : "rejected");
         switch (outcome) {
             case ImportOutcome.Imported(long zxid) ->
@@ -166,6 +178,11 @@ final class ZnodeTransferCalls {
                     node = cursor.next()) {
                 String currentPath = cursor.path();
                 if (!access.canExport(node)) {
+                    if (path.equals(ZnodePath.ROOT) && isInternal(currentPath, node)) {
+                        // No valid name sorts after this one.
+                        cursor = TreeCursor.after(path, root, INTERNAL + "/" + Character.MAX_VALUE);
+                        continue;
+                    }
                     request.denyByAcl("export znode " + currentPath);
                     return;
                 }
@@ -174,5 +191,16 @@ final class ZnodeTransferCalls {
             }
         }
         request.respond(200, new ExportedZnodesJson(items, coordination.limits().requestBytes()));
+    }
+
+    /// Returns whether the node created this znode: its ACL names a digest that no password has.
+    private static boolean isInternal(String path, Znode node) {
+        return path.equals(INTERNAL)
+                && node.acl().entries().stream()
+                        .map(Acl::identity)
+                        .allMatch(
+                                identity ->
+                                        identity.scheme().equals("digest")
+                                                && identity.id().endsWith(":none"));
     }
 }

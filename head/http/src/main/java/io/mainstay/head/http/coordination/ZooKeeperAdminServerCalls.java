@@ -4,6 +4,7 @@ import io.mainstay.head.base.ZooKeeperAdminCommands;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.ResponseType;
 import io.vertx.core.http.HttpMethod;
 
@@ -35,7 +36,7 @@ final class ZooKeeperAdminServerCalls {
                 new AdminRoute(
                         HttpMethod.GET,
                         "/commands/{command}",
-                        AdminPermission.MONITOR_CLUSTER,
+                        CoordinationPermissions.MONITOR_ZNODES,
                         ResponseType.OTHER,
                         this::execute));
     }
@@ -46,10 +47,11 @@ final class ZooKeeperAdminServerCalls {
     }
 
     /// Runs a command. Results and errors use ZooKeeper's format.
-    private void execute(AdminRequest request) {
+    private void execute(AdminRequest request) throws BadRequestException {
         String name = request.pathParam(0);
         ZooKeeperAdminCommands service = commands.get();
-        Map<String, @Nullable Object> response = service == null ? null : service.execute(name);
+        Map<String, @Nullable Object> response =
+                service == null ? null : service.execute(name, request.namespace());
         if (response == null) {
             response = new LinkedHashMap<>();
             response.put("command", name);

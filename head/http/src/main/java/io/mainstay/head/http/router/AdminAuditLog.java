@@ -2,6 +2,7 @@ package io.mainstay.head.http.router;
 
 import io.mainstay.access.api.AuditLog;
 import io.mainstay.access.api.Principal;
+import io.mainstay.common.NamespaceName;
 
 /// Writes the changes that are requested through the admin API to the [AuditLog].
 public final class AdminAuditLog {
@@ -14,5 +15,10 @@ public final class AdminAuditLog {
         // Filters on the audit log match on "Refused", so that word stays.
         AuditLog.log(
                 principal.name(), action, outcome.toString().replaceFirst("^Rejected", "Refused"));
+    }
+
+    /// Returns the words that name a namespace after an action; none for `default`.
+    public static String namespaceSuffix(String namespace) {
+        return namespace.equals(NamespaceName.DEFAULT) ? "" : " in namespace '" + namespace + "'";
     }
 }

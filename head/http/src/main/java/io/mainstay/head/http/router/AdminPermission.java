@@ -33,11 +33,6 @@ public record AdminPermission(@Nullable Action action, ResourceResolver resource
         return new AdminPermission(action, _ -> Resource.CLUSTER);
     }
 
-    /// Acts on the resource that the first path parameter names, in the namespace `default`.
-    public static AdminPermission inDefault(Action action, ResourceType type) {
-        return new AdminPermission(action, request -> Resource.inDefault(type, name(request)));
-    }
-
     /// Acts on the resource that the first path parameter names, in [AdminRequest#namespace].
     public static AdminPermission inRequestedNamespace(Action action, ResourceType type) {
         return new AdminPermission(

@@ -10,9 +10,11 @@ import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.ListPager;
 import io.mainstay.head.http.router.NamedJson;
 import io.mainstay.head.http.router.ResponseType;
+import io.mainstay.messaging.api.Messaging;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.JobOutcome;
 import io.mainstay.transactions.api.JobScheduler;
+import io.mainstay.transactions.api.QueueAddress;
 import io.mainstay.transactions.api.ScheduledJob;
 import io.vertx.core.http.HttpMethod;
 
@@ -24,7 +26,9 @@ import java.util.function.Consumer;
 /// `/api/v1/jobs`: manages jobs, which call a service on a schedule.
 ///
 /// @param transactions `null` if this node does not run them
-record JobCalls(@Nullable GlobalTransactionCoordinator transactions) {
+/// @param messaging `null` if this node has no queues
+record JobCalls(
+        @Nullable GlobalTransactionCoordinator transactions, @Nullable Messaging messaging) {
 
     private static final int BODY_BYTES = 256 << 10;
 
@@ -37,19 +41,19 @@ record JobCalls(@Nullable GlobalTransactionCoordinator transactions) {
                 route(
                         HttpMethod.GET,
                         "",
-                        AdminPermission.inDefault(Action.MONITOR, ResourceType.JOB),
+                        AdminPermission.inRequestedNamespace(Action.MONITOR, ResourceType.JOB),
                         ResponseType.pageOf(JobJson.class),
                         JobCalls::list),
                 route(
                         HttpMethod.PUT,
                         "/{job}",
-                        AdminPermission.inDefault(Action.OPERATE, ResourceType.JOB),
+                        AdminPermission.inRequestedNamespace(Action.OPERATE, ResourceType.JOB),
                         ResponseType.of(NamedJson.class),
-                        JobCalls::put),
+                        this::put),
                 route(
                         HttpMethod.DELETE,
                         "/{job}",
-                        AdminPermission.inDefault(Action.OPERATE, ResourceType.JOB),
+                        AdminPermission.inRequestedNamespace(Action.OPERATE, ResourceType.JOB),
                         ResponseType.of(NamedJson.class),
                         JobCalls::remove));
     }
@@ -69,7 +73,7 @@ record JobCalls(@Nullable GlobalTransactionCoordinator transactions) {
                     if (transactions == null || !transactions.hasAllReplicas()) {
                         TransactionRoutes.rejectWithoutReplicas(request, "jobs");
                     } else {
-                        handler.run(transactions.jobs(), request);
+                        handler.run(transactions.in(request.namespace()).jobs(), request);
                     }
                 });
     }
@@ -79,7 +83,7 @@ record JobCalls(@Nullable GlobalTransactionCoordinator transactions) {
                 .respond(request, service.all().stream().map(JobJson::of).toList());
     }
 
-    private static void put(JobScheduler service, AdminRequest request) {
+    private void put(JobScheduler service, AdminRequest request) {
         request.readBody(
                 BODY_BYTES,
                 body -> {
@@ -95,17 +99,44 @@ record JobCalls(@Nullable GlobalTransactionCoordinator transactions) {
                                     0,
                                     "");
                     body.rejectUnknownFields();
-                    service.put(job, auditedResponder(request, "job " + job.name()));
+                    if (authorizeQueueTarget(request, job.target())) {
+                        service.put(job, auditedResponder(request, "job " + job.name()));
+                    }
                 });
     }
 
-    private static void remove(JobScheduler service, AdminRequest request) {
+    /// A job publishes on behalf of its creator, who therefore needs the permissions of an AMQP
+    /// client. Responds with 403 and returns false otherwise.
+    private boolean authorizeQueueTarget(AdminRequest request, String target)
+            throws BadRequestException {
+        if (messaging == null
+                || !request.isSubjectToAcls()
+                || !QueueAddress.isQueueAddress(target)) {
+            return true;
+        }
+        QueueAddress address;
+        try {
+            address = QueueAddress.parse(target, request.namespace());
+        } catch (IllegalArgumentException invalid) {
+            throw new BadRequestException("target", String.valueOf(invalid.getMessage()), "");
+        }
+        if (address.isWritableBy(request.principal().name(), messaging.topology().view())) {
+            return true;
+        }
+        request.denyByAcl("publish to " + address.describe());
+        return false;
+    }
+
+    private static void remove(JobScheduler service, AdminRequest request)
+            throws BadRequestException {
         String name = request.pathParam(0);
         service.remove(name, auditedResponder(request, "removal of job " + name));
     }
 
     /// Audits the request now, and returns a callback that audits the outcome and responds.
-    private static Consumer<JobOutcome> auditedResponder(AdminRequest request, String action) {
+    private static Consumer<JobOutcome> auditedResponder(AdminRequest request, String change)
+            throws BadRequestException {
+        String action = change + AdminAuditLog.namespaceSuffix(request.namespace());
         AdminAuditLog.log(request.principal(), action, "requested");
         return request.onLoop(
                 outcome -> {

@@ -53,19 +53,22 @@ final class TransactionCalls {
                         HttpMethod.GET,
                         "/api/v1/transaction-differences",
                         "",
-                        AdminPermission.inDefault(Action.MONITOR, ResourceType.TRANSACTION),
+                        AdminPermission.inRequestedNamespace(
+                                Action.MONITOR, ResourceType.TRANSACTION),
                         ResponseType.pageOf(DiscrepancyJson.class),
                         TransactionCalls::listDiscrepancies),
                 route(
                         HttpMethod.GET,
                         "",
-                        AdminPermission.inDefault(Action.MONITOR, ResourceType.TRANSACTION),
+                        AdminPermission.inRequestedNamespace(
+                                Action.MONITOR, ResourceType.TRANSACTION),
                         ResponseType.of(TransactionsJson.class),
                         this::list),
                 route(
                         HttpMethod.GET,
                         "/{gid}",
-                        AdminPermission.inDefault(Action.MONITOR, ResourceType.TRANSACTION),
+                        AdminPermission.inRequestedNamespace(
+                                Action.MONITOR, ResourceType.TRANSACTION),
                         ResponseType.of(TransactionJson.class),
                         this::show),
                 operationRoute(OperatorAction.RETRY),
@@ -78,7 +81,7 @@ final class TransactionCalls {
         return route(
                 HttpMethod.POST,
                 "/{gid}/" + lowerCaseName(action),
-                AdminPermission.inDefault(Action.OPERATE, ResourceType.TRANSACTION),
+                AdminPermission.inRequestedNamespace(Action.OPERATE, ResourceType.TRANSACTION),
                 ResponseType.of(TransactionJson.class),
                 (service, request) -> operate(service, request, action));
     }
@@ -108,7 +111,7 @@ final class TransactionCalls {
                     if (transactions == null || !transactions.hasAllReplicas()) {
                         TransactionRoutes.rejectWithoutReplicas(request, "transactions");
                     } else {
-                        handler.run(transactions, request);
+                        handler.run(transactions.in(request.namespace()), request);
                     }
                 });
     }
@@ -257,6 +260,7 @@ final class TransactionCalls {
                                 "at most " + MAX_REASON_LENGTH);
                     }
                     String user = request.principal().displayName();
+                    String suffix = AdminAuditLog.namespaceSuffix(request.namespace());
                     service.operate(
                             request.pathParam(0),
                             new OperatorRequest(action, branch, user, reason),
@@ -266,7 +270,8 @@ final class TransactionCalls {
                                                 request.principal(),
                                                 lowerCaseName(action)
                                                         + " of transaction "
-                                                        + request.pathParam(0),
+                                                        + request.pathParam(0)
+                                                        + suffix,
                                                 outcome.getClass().getSimpleName());
                                         respond(request, outcome);
                                     }));

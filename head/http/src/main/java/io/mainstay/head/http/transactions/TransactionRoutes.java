@@ -3,6 +3,7 @@ package io.mainstay.head.http.transactions;
 import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.messaging.api.Messaging;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ public final class TransactionRoutes {
                 context.find(GlobalTransactionCoordinator.class);
         List<AdminRoute> routes = new ArrayList<>();
         routes.addAll(new TransactionCalls(transactions).routes());
-        routes.addAll(new JobCalls(transactions).routes());
+        routes.addAll(new JobCalls(transactions, context.find(Messaging.class)).routes());
         return routes;
     }
 

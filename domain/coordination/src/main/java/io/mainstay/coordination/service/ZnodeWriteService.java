@@ -1,0 +1,243 @@
+package io.mainstay.coordination.service;
+
+import io.mainstay.coordination.api.CoordinationError;
+import io.mainstay.coordination.api.ImportOutcome;
+import io.mainstay.coordination.api.ImportedZnode;
+import io.mainstay.coordination.api.SessionWriter;
+import io.mainstay.coordination.api.WriteOutcome;
+import io.mainstay.coordination.api.ZnodeChange;
+import io.mainstay.coordination.api.ZnodeChangeResult;
+import io.mainstay.coordination.command.CoordinationCommand;
+import io.mainstay.coordination.command.CoordinationCommand.Import;
+import io.mainstay.coordination.command.CoordinationCommand.Write;
+import io.mainstay.coordination.command.CoordinationCommandCodec;
+import io.mainstay.coordination.state.CoordinationMachine;
+import io.mainstay.coordination.tree.AclIdentity;
+import io.mainstay.coordination.tree.ZnodeTree;
+import io.mainstay.coordination.watch.WatchManager;
+import io.mainstay.kernel.group.CommandBatcher;
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.platform.Clock;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Submits the znode writes and imports of one namespace, within the node's limits on command size
+/// and memory. Thread-safe.
+final class ZnodeWriteService {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ZnodeWriteService.class);
+
+    private static final long WARNING_INTERVAL_NANOS = 10_000_000_000L;
+    private static final ZnodeChangeResult OVER_QUOTA =
+            new ZnodeChangeResult.Failed(CoordinationError.NAMESPACE_QUOTA_EXCEEDED);
+
+    private final CoordinationMachine machine;
+    private final WatchManager watches;
+    private final RaftGroup group;
+    private final CommandBatcher<Object> commands;
+    private final NamespaceCommands scope;
+    private final TreeMemoryLimit memory;
+    private final Clock clock;
+    private final LargeWriteThrottle largeWrites;
+
+    /// The time at which a rejected write was last logged. A race only logs one extra line.
+    private volatile long warnedAtNanos;
+
+    ZnodeWriteService(
+            CoordinationMachine machine,
+            WatchManager watches,
+            RaftGroup group,
+            CommandBatcher<Object> commands,
+            NamespaceCommands scope,
+            TreeMemoryLimit memory,
+            Clock clock) {
+        this.machine = machine;
+        this.watches = watches;
+        this.group = group;
+        this.commands = commands;
+        this.scope = scope;
+        this.memory = memory;
+        this.clock = clock;
+        this.largeWrites = new LargeWriteThrottle();
+        this.warnedAtNanos = clock.nanoTime() - WARNING_INTERVAL_NANOS;
+    }
+
+    private ZnodeWriteService(
+            ZnodeWriteService base, NamespaceCommands scope, WatchManager watches) {
+        this.machine = base.machine;
+        this.watches = watches;
+        this.group = base.group;
+        this.commands = base.commands;
+        this.scope = scope;
+        this.memory = base.memory;
+        this.clock = base.clock;
+        this.largeWrites = base.largeWrites;
+        this.warnedAtNanos = clock.nanoTime() - WARNING_INTERVAL_NANOS;
+    }
+
+    /// Returns the service of another namespace, which shares the limits.
+    ZnodeWriteService in(NamespaceCommands otherScope, WatchManager otherWatches) {
+        return new ZnodeWriteService(this, otherScope, otherWatches);
+    }
+
+    private ZnodeTree tree() {
+        return watches.tree();
+    }
+
+    void write(CommandBatcher.Chain chain, Write write, Consumer<WriteOutcome> done) {
+        CoordinationCommand scoped = scope.wrap(write);
+        ByteBuffer command = CoordinationCommandCodec.encode(scoped);
+        if (command.remaining() > commands.maxCommandBytes()) {
+            reject(chain, write, CoordinationError.BAD_ARGUMENTS, tooLargeMessage(command), done);
+            return;
+        }
+        long growth = TreeMemoryLimit.growth(tree(), write.changes());
+        String noMemoryReason = memory.reserve(machine, growth);
+        if (noMemoryReason != null) {
+            reject(chain, write, CoordinationError.TREE_FULL, noMemoryReason, done);
+            return;
+        }
+        int bytes = command.remaining();
+        largeWrites.onSubmit(bytes);
+        commands.submit(
+                chain,
+                CoordinationCommandCodec.levelOf(scoped),
+                command,
+                freesSpace(write.changes()),
+                reply -> {
+                    memory.release(growth);
+                    largeWrites.onComplete(bytes);
+                    WriteOutcome outcome = toWriteOutcome(reply);
+                    if (scoped instanceof CoordinationCommand.InNamespace
+                            && outcome.results().contains(OVER_QUOTA)) {
+                        // ZooKeeper's protocol has no room for an error message.
+                        warn(scope.znodes().exceededMessage(scope.namespace()));
+                    }
+                    done.accept(outcome);
+                });
+    }
+
+    private void warn(String reason) {
+        long now = clock.nanoTime();
+        if (now - warnedAtNanos >= WARNING_INTERVAL_NANOS) {
+            warnedAtNanos = now;
+            LOG.warn("Znode write rejected: {}", reason);
+        }
+    }
+
+    /// Fails a write without applying it. A check of an invalid path takes its place in the log, so
+    /// the zxids of the session's responses stay in order.
+    private void reject(
+            CommandBatcher.Chain chain,
+            Write write,
+            CoordinationError error,
+            String reason,
+            Consumer<WriteOutcome> done) {
+        warn(reason);
+        List<ZnodeChange> invalid = List.of(new ZnodeChange.CheckVersion("", -1));
+        write(
+                chain,
+                new Write(write.session(), write.generation(), List.of(), invalid),
+                outcome -> done.accept(toRejection(outcome, error, write.changes().size())));
+    }
+
+    /// Turns the failure of that check into `error`, with a result for each change.
+    private static WriteOutcome toRejection(
+            WriteOutcome outcome, CoordinationError error, int changes) {
+        if (!outcome.equals(WriteOutcome.failed(outcome.zxid(), CoordinationError.BAD_ARGUMENTS))) {
+            return outcome;
+        }
+        List<ZnodeChangeResult> results =
+                new ArrayList<>(
+                        Collections.nCopies(
+                                changes,
+                                new ZnodeChangeResult.Failed(CoordinationError.ROLLED_BACK)));
+        results.set(0, new ZnodeChangeResult.Failed(error));
+        return new WriteOutcome(outcome.zxid(), results);
+    }
+
+    private String tooLargeMessage(ByteBuffer command) {
+        return "%,d bytes, above the max of one command (%,d)%s"
+                .formatted(
+                        command.remaining(),
+                        commands.maxCommandBytes(),
+                        group.acceptsLargeCommands()
+                                ? ""
+                                : "; 'mainstay cluster finalize' raises it");
+    }
+
+    void importZnodes(long sourceZxid, List<ImportedZnode> znodes, Consumer<ImportOutcome> done) {
+        CoordinationCommand batch = scope.wrap(new Import(sourceZxid, znodes));
+        ByteBuffer command = CoordinationCommandCodec.encode(batch);
+        if (command.remaining() > commands.maxCommandBytes()) {
+            done.accept(new ImportOutcome.Rejected("the batch has " + tooLargeMessage(command)));
+            return;
+        }
+        long growth = TreeMemoryLimit.growthOfImport(tree(), znodes);
+        String noMemoryReason = memory.reserve(machine, growth);
+        if (noMemoryReason != null) {
+            done.accept(new ImportOutcome.Rejected(noMemoryReason));
+            return;
+        }
+        commands.submit(
+                CoordinationCommandCodec.levelOf(batch),
+                command,
+                false,
+                reply -> {
+                    memory.release(growth);
+                    done.accept(toImportOutcome(reply));
+                });
+    }
+
+    private static ImportOutcome toImportOutcome(Object reply) {
+        return reply instanceof ProposalFailure failure
+                ? new ImportOutcome.Unavailable(failure.message())
+                : (ImportOutcome) reply;
+    }
+
+    private static boolean freesSpace(List<ZnodeChange> changes) {
+        for (ZnodeChange change : changes) {
+            if (!(change instanceof ZnodeChange.Delete)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    SessionWriter writer(long session, int generation) {
+        CommandBatcher.Chain chain = new CommandBatcher.Chain();
+        return new SessionWriter() {
+            @Override
+            public boolean hasCapacity(int bytes, Runnable onCapacity) {
+                return commands.hasCapacity(onCapacity)
+                        && largeWrites.hasCapacity(bytes, onCapacity);
+            }
+
+            @Override
+            public void write(
+                    List<AclIdentity> identities,
+                    List<ZnodeChange> changes,
+                    Consumer<WriteOutcome> done) {
+                ZnodeWriteService.this.write(
+                        chain, new Write(session, generation, identities, changes), done);
+            }
+        };
+    }
+
+    WriteOutcome toWriteOutcome(Object reply) {
+        return reply instanceof ProposalFailure failure
+                ? WriteOutcome.failed(
+                        tree().zxid(),
+                        failure.mayHaveApplied()
+                                ? CoordinationError.UNKNOWN
+                                : CoordinationError.UNAVAILABLE)
+                : (WriteOutcome) reply;
+    }
+}

@@ -1,0 +1,258 @@
+package io.mainstay.transactions.service;
+
+import io.mainstay.common.NamespaceName;
+import io.mainstay.common.QualifiedName;
+import io.mainstay.transactions.api.BranchCaller;
+import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.Position;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.Stats;
+import io.mainstay.transactions.api.JobScheduler;
+import io.mainstay.transactions.api.MessageTopics;
+import io.mainstay.transactions.api.ReconciliationReport;
+import io.mainstay.transactions.api.SubmitOptions;
+import io.mainstay.transactions.api.TransactionBranch;
+import io.mainstay.transactions.api.TransactionDiscrepancy;
+import io.mainstay.transactions.api.TransactionDraft;
+import io.mainstay.transactions.api.TransactionOutcome;
+import io.mainstay.transactions.api.TransactionPolicy;
+import io.mainstay.transactions.api.TransactionStatus;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/// Implements [GlobalTransactionCoordinator] for one namespace. Qualifies the gids of requests,
+/// and gives results the gids that the client knows. In `default` both are the same.
+record NamespaceCoordinator(TransactionService service, String namespace)
+        implements GlobalTransactionCoordinator {
+
+    @Override
+    public GlobalTransactionCoordinator in(String other) {
+        return other.equals(namespace) ? this : new NamespaceCoordinator(service, other);
+    }
+
+    private boolean isDefault() {
+        return namespace.equals(NamespaceName.DEFAULT);
+    }
+
+    private String stored(String gid) {
+        return StoredNames.of(namespace, gid);
+    }
+
+    private TransactionDraft stored(TransactionDraft draft) {
+        String gid = stored(draft.gid());
+        return gid.equals(draft.gid()) ? draft : draft.withGid(gid);
+    }
+
+    static GlobalTransaction toClient(GlobalTransaction stored) {
+        return QualifiedName.isReserved(stored.gid())
+                ? stored.withGid(QualifiedName.nameOf(stored.gid()))
+                : stored;
+    }
+
+    private static TransactionOutcome toClient(TransactionOutcome outcome) {
+        return switch (outcome) {
+            case TransactionOutcome.Done(var transaction) ->
+                    new TransactionOutcome.Done(toClient(transaction));
+            case TransactionOutcome.Conflict(var transaction, String message) ->
+                    new TransactionOutcome.Conflict(
+                            toClient(transaction),
+                            message.replace(
+                                    transaction.gid(), QualifiedName.nameOf(transaction.gid())));
+            case TransactionOutcome.NotFound _,
+                    TransactionOutcome.Rejected _,
+                    TransactionOutcome.Unknown _ ->
+                    outcome;
+        };
+    }
+
+    private Consumer<TransactionOutcome> translating(Consumer<TransactionOutcome> done) {
+        return isDefault() ? done : outcome -> done.accept(toClient(outcome));
+    }
+
+    @Override
+    public String newGid() {
+        return isDefault() ? service.newGid() : newGid(service::newCandidateGid);
+    }
+
+    @Override
+    public String newGid(Supplier<String> candidates) {
+        return isDefault()
+                ? service.newGid(candidates)
+                : QualifiedName.nameOf(service.newGid(() -> stored(candidates.get())));
+    }
+
+    @Override
+    public String newGid(String prefix, long first) {
+        return QualifiedName.nameOf(service.newGid(stored(prefix), first));
+    }
+
+    @Override
+    public long newNumbers(int count) {
+        return service.newNumbers(count);
+    }
+
+    @Override
+    public boolean isFinalized() {
+        return service.isFinalized();
+    }
+
+    @Override
+    public void enableEventLoopBatching(Executor endOfIteration) {
+        service.enableEventLoopBatching(endOfIteration);
+    }
+
+    @Override
+    public TransactionPolicy defaultPolicy() {
+        return service.defaultPolicy();
+    }
+
+    @Override
+    public void registerCaller(String scheme, BranchCaller caller) {
+        service.registerCaller(scheme, caller);
+    }
+
+    @Override
+    public void prepareNew(TransactionDraft draft, Consumer<TransactionOutcome> done) {
+        service.prepareNew(stored(draft), translating(done));
+    }
+
+    @Override
+    public void prepare(TransactionDraft draft, Consumer<TransactionOutcome> done) {
+        service.prepare(stored(draft), translating(done));
+    }
+
+    @Override
+    public void submit(
+            TransactionDraft draft, SubmitOptions options, Consumer<TransactionOutcome> done) {
+        service.submit(stored(draft), options, translating(done));
+    }
+
+    @Override
+    public void abort(String gid, String reason, Consumer<TransactionOutcome> done) {
+        service.abort(stored(gid), reason, translating(done));
+    }
+
+    @Override
+    public void finish(
+            String gid, boolean succeeded, String result, Consumer<TransactionOutcome> done) {
+        service.finish(stored(gid), succeeded, result, translating(done));
+    }
+
+    @Override
+    public void register(String gid, TransactionBranch branch, Consumer<TransactionOutcome> done) {
+        service.register(stored(gid), branch, translating(done));
+    }
+
+    @Override
+    public void addBranch(String gid, TransactionBranch branch, Consumer<TransactionOutcome> done) {
+        service.addBranch(stored(gid), branch, translating(done));
+    }
+
+    @Override
+    public void updateBranch(
+            String gid, String id, String payload, Consumer<TransactionOutcome> done) {
+        service.updateBranch(stored(gid), id, payload, translating(done));
+    }
+
+    @Override
+    public void reportSaga(
+            String gid,
+            TransactionStatus status,
+            String reason,
+            Consumer<TransactionOutcome> done) {
+        service.reportSaga(stored(gid), status, reason, translating(done));
+    }
+
+    @Override
+    public void read(String gid, Consumer<TransactionOutcome> done) {
+        service.read(stored(gid), translating(done));
+    }
+
+    @Override
+    public void operate(String gid, OperatorRequest request, Consumer<TransactionOutcome> done) {
+        service.operate(stored(gid), request, translating(done));
+    }
+
+    @Override
+    public boolean hasAllReplicas() {
+        return service.hasAllReplicas();
+    }
+
+    @Override
+    public Optional<GlobalTransaction> find(String gid) {
+        Optional<GlobalTransaction> found = service.find(stored(gid));
+        return isDefault() ? found : found.map(NamespaceCoordinator::toClient);
+    }
+
+    @Override
+    public List<GlobalTransaction> list(
+            Predicate<GlobalTransaction> filter, Position before, int limit) {
+        return service
+                .list(
+                        each ->
+                                QualifiedName.isIn(namespace, each.gid())
+                                        && filter.test(toClient(each)),
+                        new Position(before.createdMs(), stored(before.gid())),
+                        limit)
+                .stream()
+                .map(NamespaceCoordinator::toClient)
+                .toList();
+    }
+
+    @Override
+    public Stats stats() {
+        return service.stats();
+    }
+
+    @Override
+    public long openCount() {
+        return service.openCount(namespace);
+    }
+
+    @Override
+    public void reconcile(
+            ReconciliationReport report, Consumer<List<TransactionDiscrepancy>> done) {
+        service.reconcile(namespace, report, done);
+    }
+
+    @Override
+    public List<TransactionDiscrepancy> discrepancies() {
+        return service.discrepancyStore().all().stream()
+                .filter(each -> QualifiedName.isIn(namespace, each.service()))
+                .map(
+                        each ->
+                                new TransactionDiscrepancy(
+                                        QualifiedName.nameOf(each.service()),
+                                        each.gid(),
+                                        each.branch(),
+                                        each.description()))
+                .toList();
+    }
+
+    @Override
+    public JobScheduler jobs() {
+        return service.jobs().in(namespace);
+    }
+
+    @Override
+    public MessageTopics topics() {
+        return service.topics().in(namespace);
+    }
+
+    @Override
+    public void await(String gid, Duration timeout, Consumer<Optional<GlobalTransaction>> done) {
+        service.await(
+                stored(gid),
+                timeout,
+                isDefault()
+                        ? done
+                        : found -> done.accept(found.map(NamespaceCoordinator::toClient)));
+    }
+}

@@ -1,0 +1,79 @@
+package io.mainstay.head.seata;
+
+import io.mainstay.common.NamespaceName;
+import io.mainstay.platform.Clock;
+import io.mainstay.transactions.api.BranchCall;
+import io.mainstay.transactions.api.BranchCaller;
+import io.mainstay.transactions.api.CallResult;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+import io.mainstay.transactions.api.RowLocks;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/// Keeps the request handlers and the registered resources of each namespace apart, and sends each
+/// branch commit or rollback to the connections of its transaction's namespace. Thread-safe.
+final class SeataNamespaces implements BranchCaller {
+
+    /// What the connections of one namespace share.
+    record Scope(
+            SeataCalls calls,
+            SeataResourceRegistry resources,
+            SeataBranchCaller caller,
+            UndoLogCleaner cleaner) {}
+
+    private final GlobalTransactionCoordinator transactions;
+    private final RowLocks locks;
+    private final Clock clock;
+    private final int undoLogDays;
+    private final Duration undoLogInterval;
+    private final Map<String, Scope> scopes = new ConcurrentHashMap<>();
+
+    SeataNamespaces(
+            GlobalTransactionCoordinator transactions,
+            RowLocks locks,
+            Clock clock,
+            int undoLogDays,
+            Duration undoLogInterval) {
+        this.transactions = transactions;
+        this.locks = locks;
+        this.clock = clock;
+        this.undoLogDays = undoLogDays;
+        this.undoLogInterval = undoLogInterval;
+    }
+
+    Scope in(String namespace) {
+        Scope found = scopes.get(namespace);
+        return found != null ? found : scopes.computeIfAbsent(namespace, this::create);
+    }
+
+    private Scope create(String namespace) {
+        GlobalTransactionCoordinator own = transactions.in(namespace);
+        SeataResourceRegistry resources = new SeataResourceRegistry();
+        SagaRecovery sagas = new SagaRecovery(own);
+        return new Scope(
+                new SeataCalls(own, locks.in(namespace), clock, sagas),
+                resources,
+                new SeataBranchCaller(
+                        own, resources, sagas, new UnknownXaBranchTracker(clock::nanoTime)),
+                new UndoLogCleaner(resources, own, clock, undoLogDays, undoLogInterval));
+    }
+
+    /// See [UndoLogCleaner]. Call from one thread.
+    void cleanUndoLogs() {
+        scopes.values().forEach(scope -> scope.cleaner().tick());
+    }
+
+    @Override
+    public Optional<String> validateTarget(String target) {
+        return in(NamespaceName.DEFAULT).caller().validateTarget(target);
+    }
+
+    @Override
+    public void call(BranchCall call, Consumer<CallResult> done) {
+        in(call.namespace()).caller().call(call, done);
+    }
+}
