@@ -103,6 +103,20 @@ class TeamsTest {
     }
 
     @Test
+    void commandsSelectTheNamespaceOfZnodesCachesAndJobs() throws Exception {
+        cli(ExitCode.OK, "znode create /cli text --namespace shop");
+        cli(ExitCode.OK, "cache set prices tea 3 --namespace shop");
+        cli(ExitCode.OK, "job create once 2999-01-01T00:00:00Z lb://none/run --namespace shop");
+
+        for (String show :
+                new String[] {"znode show /cli", "cache show prices tea", "job show once"}) {
+            cli(ExitCode.OK, show + " --namespace shop");
+            cli(ExitCode.NOT_FOUND, show + " --namespace bank");
+            cli(ExitCode.NOT_FOUND, show);
+        }
+    }
+
+    @Test
     void creatingATeamAgainChangesNothing() throws Exception {
         permit("bank-app", "bank", "^narrowed");
         String user = api(ROOT, "GET /users/bank-app", "", 200);

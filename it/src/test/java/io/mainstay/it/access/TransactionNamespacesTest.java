@@ -14,6 +14,7 @@ import com.rabbitmq.client.GetResponse;
 
 import io.mainstay.it.transactions.FakeBranchService;
 import io.mainstay.testkit.Conditions;
+import io.mainstay.transactions.client.TransactionClient;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -127,6 +128,30 @@ class TransactionNamespacesTest {
             assertThat(node.api(ROOT, "GET /jobs", "", 200)).doesNotContain("once");
             node.api("b", "DELETE /jobs/once", "", 404);
         }
+    }
+
+    @Test
+    void theJavaClientAndReconciliationUseTheHome() throws Exception {
+        String url =
+                node.url("dtm", "")
+                        .replace("//", "//a:" + SecuredNode.PASSWORD.replace(" ", "%20") + "@");
+        String gid;
+        try (FakeBranchService service = new FakeBranchService()) {
+            gid =
+                    TransactionClient.to(url)
+                            .saga()
+                            .step(service.url("/take"), "", "{}")
+                            .submitAndWait();
+            assertThat(service.paths(gid)).containsExactly("/take");
+        }
+
+        String report =
+                "{'service':'lb://audit','last_ms':60000,'rows':['%s 01 action']}".formatted(gid);
+        assertThat(dtm("b", "POST /report", report, 200)).contains(gid);
+        assertThat(dtm("a", "POST /report", report, 200)).doesNotContain(gid);
+        assertThat(node.api("b", "GET /transaction-differences", "", 200))
+                .contains(gid, "\"lb://audit\"");
+        assertThat(node.api(ROOT, "GET /transaction-differences", "", 200)).doesNotContain(gid);
     }
 
     @Test

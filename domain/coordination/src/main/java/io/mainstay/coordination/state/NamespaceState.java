@@ -237,7 +237,8 @@ public final class NamespaceState {
         restored = true;
     }
 
-    /// Returns a digest that is equal on every replica. The tree's zxid is not: a restore raises it.
+    /// Returns a digest that is equal on every replica. It omits the zxid, which loading a snapshot
+    /// raises.
     long digest() {
         return ((name.hashCode() * 31L + tree.digest()) * 31 + locks.digest()) * 31
                 + filters.digest();

@@ -29,7 +29,8 @@ import java.util.stream.Collectors;
 /// zxid · session count · sessions · locks and counters · filters · znode count
 ///      · znodes, parents first, siblings by name
 ///      · namespace count · other namespaces
-/// namespace: name · session count · session ids · locks and counters · filters · znode count · znodes
+/// namespace: name · session count · session ids · locks and counters · filters
+///      · znode count · znodes
 /// znode: depth · name · data · ACL · owner · zxids · times · versions
 /// ```
 /// An ACL is written in full at its first occurrence, and referenced by its 1-based index after

@@ -31,8 +31,8 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /// Stores the jobs of all namespaces in [ScheduledJobMachine], under [QualifiedName]s.
-/// The leader of its raft group submits
-/// each due job as a transaction, and then records the run in the log.
+/// The leader of its raft group submits each due job as a transaction, and then records the run in
+/// the log.
 final class JobService {
 
     private static final Logger LOG = LoggerFactory.getLogger(JobService.class);

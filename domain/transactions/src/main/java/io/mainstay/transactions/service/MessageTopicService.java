@@ -31,8 +31,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /// Stores the topics of all namespaces in [MessageTopicMachine], under [QualifiedName]s.
-/// Also expands a message to a topic
-/// into one branch per subscriber.
+/// Also expands a message to a topic into one branch per subscriber.
 final class MessageTopicService {
 
     private static final String PREFIX = MessageTopics.SCHEME + "://";
