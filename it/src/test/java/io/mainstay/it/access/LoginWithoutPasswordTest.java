@@ -52,15 +52,18 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -473,6 +476,50 @@ class LoginWithoutPasswordTest {
                     .as(invalid)
                     .isEqualTo(400);
         }
+    }
+
+    @Test
+    void anonymousZooKeeperClientsWorkInTheNamespaceOfTheirRule() throws Exception {
+        node.asRoot("http", "PUT", "/api/v1/users/app", "{'role':'SERVICE','home':'team-a'}");
+        open("['zookeeper']", "127.0.0.1", "service", "team-a");
+
+        try (ZooKeeper anonymous = node.zooKeeper();
+                ZooKeeper inDefault = node.zooKeeper(SHOP);
+                ZooKeeper mistyped = node.zooKeeper()) {
+            anonymous.addAuthInfo("digest", "for-acls:secret".getBytes(StandardCharsets.UTF_8));
+            mistyped.addAuthInfo("digest", "shop:mistyped".getBytes(StandardCharsets.UTF_8));
+            String path =
+                    anonymous.create(
+                            "/of-the-team",
+                            new byte[0],
+                            ZooDefs.Ids.OPEN_ACL_UNSAFE,
+                            CreateMode.EPHEMERAL);
+
+            node.asRoot(
+                    "http", "GET", "/api/v1/coordination/znodes?namespace=team-a&path=" + path, "");
+            assertThat(inDefault.exists(path, false)).isNull();
+            assertThatThrownBy(() -> createZnode(mistyped))
+                    .isInstanceOf(KeeperException.NoAuthException.class);
+        }
+    }
+
+    @Test
+    void delayedRejectionsArriveAndDoNotAffectValidClients() throws Exception {
+        HttpRequest wrong =
+                HttpRequest.newBuilder(URI.create(node.url("eureka", "/eureka/apps/SHOP")))
+                        .header("Authorization", "Bearer wrong")
+                        .POST(HttpRequest.BodyPublishers.ofString("{}"))
+                        .build();
+        long before = failures("eureka");
+
+        List<CompletableFuture<HttpResponse<String>>> responses =
+                Stream.generate(() -> https.sendAsync(wrong, HttpResponse.BodyHandlers.ofString()))
+                        .limit(30)
+                        .toList();
+
+        node.amqp(SHOP, "/").close();
+        assertThat(responses).allMatch(response -> response.join().statusCode() == 401);
+        assertThat(failures("eureka")).isEqualTo(before + responses.size());
     }
 
     private static Map<String, Object> oauth(String subject, String audience) {

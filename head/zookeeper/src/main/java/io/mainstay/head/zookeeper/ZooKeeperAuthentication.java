@@ -115,7 +115,10 @@ final class ZooKeeperAuthentication {
                                                             scheme,
                                                             onAuthResult(result, authData),
                                                             request);
-                                    // Other digests are meant for ACLs.
+                                    if (result instanceof AuthResult.Denied) {
+                                        authorizer.onWrongPassword(credentials.user());
+                                    }
+                                    // The digests of a client that is logged in are meant for ACLs.
                                     if (result instanceof AuthResult.Denied
                                             && !authorizer.isLoggedIn()
                                             && !identities.isSuperUser(authData)) {

@@ -6,6 +6,8 @@ import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
 import io.mainstay.access.api.Role;
+import io.mainstay.head.base.AuthCredentials;
+import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.ClientLogin;
 import io.mainstay.head.base.ConnectionPrincipal;
@@ -36,6 +38,10 @@ final class ZooKeeperAuthorizer {
     /// Cached, so that a request allocates nothing.
     private Resource znodes = Resource.inDefault(ResourceType.ZNODE, "");
 
+    /// Set once the client has sent a wrong password for a user with another home than the implicit
+    /// one.
+    private boolean isImplicitUserBarred;
+
     ZooKeeperAuthorizer(Authenticator authenticator) {
         this.authenticator = authenticator;
         this.user = new ConnectionPrincipal(authenticator);
@@ -60,7 +66,18 @@ final class ZooKeeperAuthorizer {
         if (hasUser) {
             return user.current();
         }
-        return configured == null ? implicitUser() : configured;
+        return configured == null && !isImplicitUserBarred ? implicitUser() : configured;
+    }
+
+    /// Keeps a client with a wrong password from working in a namespace that it did not mean. Its
+    /// locks there would not exclude those of the user's other clients.
+    void onWrongPassword(String name) {
+        Principal implicit = implicitUser();
+        isImplicitUserBarred |=
+                implicit != null
+                        && authenticator.checkFast(new AuthCredentials.VerifiedName(name))
+                                instanceof AuthResult.Granted(Principal meant)
+                        && !meant.home().equals(implicit.home());
     }
 
     void logIn(Principal principal) {
