@@ -74,6 +74,31 @@ public final class AccessCommandCodec {
         };
     }
 
+    /// Returns whether a command is accepted while the disk is full.
+    public static boolean freesSpace(AccessCommand command) {
+        return switch (command) {
+            case PutUser put -> false;
+            case PutRestrictedUser put -> false;
+            case PutNamespaces put -> false;
+            case PutPassword put -> false;
+            case PutToken put -> false;
+            case PutTaggedUser put -> false;
+            case PutMessagingUser put -> false;
+            case PutVhostUser put -> false;
+            case PutUserWithHome put -> false;
+            case PutHome put -> false;
+            case CreateOrUpdateNamespace put -> false;
+            case RemoveNamespace remove -> true;
+            case PutNetworkRules put -> false;
+            case RemoveNetworkRules remove -> true;
+            case ClosePorts close -> false;
+            case OpenPorts open -> false;
+            case UpgradeHash upgrade -> false;
+            case RemoveUser remove -> true;
+            case RemoveToken remove -> true;
+        };
+    }
+
     public static ByteBuffer encode(AccessCommand command) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(160);
         switch (command) {

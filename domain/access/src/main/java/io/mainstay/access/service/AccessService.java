@@ -567,32 +567,11 @@ public final class AccessService implements AccessControl {
     }
 
     private void propose(AccessCommand command, Consumer<AccessOutcome> done) {
-        boolean freesSpace =
-                switch (command) {
-                    case AccessCommand.PutUser put -> false;
-                    case AccessCommand.PutRestrictedUser put -> false;
-                    case AccessCommand.PutNamespaces put -> false;
-                    case AccessCommand.PutPassword put -> false;
-                    case AccessCommand.PutToken put -> false;
-                    case AccessCommand.PutTaggedUser put -> false;
-                    case AccessCommand.PutMessagingUser put -> false;
-                    case AccessCommand.PutVhostUser put -> false;
-                    case AccessCommand.PutUserWithHome put -> false;
-                    case AccessCommand.PutHome put -> false;
-                    case AccessCommand.CreateOrUpdateNamespace put -> false;
-                    case AccessCommand.RemoveNamespace remove -> true;
-                    case AccessCommand.PutNetworkRules put -> false;
-                    case AccessCommand.RemoveNetworkRules remove -> true;
-                    case AccessCommand.ClosePorts close -> false;
-                    case AccessCommand.OpenPorts open -> false;
-                    case AccessCommand.UpgradeHash upgrade -> false;
-                    case AccessCommand.RemoveUser remove -> true;
-                    case AccessCommand.RemoveToken remove -> true;
-                };
+
         commands.submit(
                 AccessCommandCodec.level(command),
                 AccessCommandCodec.encode(command),
-                freesSpace,
+                AccessCommandCodec.freesSpace(command),
                 done);
     }
 
