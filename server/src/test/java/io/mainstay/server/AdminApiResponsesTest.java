@@ -84,6 +84,7 @@ class AdminApiResponsesTest {
     private static void populate(String name) throws Exception {
         String instance = "{'host':'127.0.0.1','port':1}";
         change("PUT", "/users/" + name, "{'role':'VIEWER'}");
+        change("PUT", "/namespaces/" + name, "{}");
         change("PUT", "/registry/instances/a1/" + name, instance);
         change("PUT", "/registry/instances/" + name + "/a1", instance);
         change("PUT", "/registry/instances/a1/a1?namespace=" + name, instance);

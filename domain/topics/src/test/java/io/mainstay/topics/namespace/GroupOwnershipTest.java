@@ -2,25 +2,29 @@ package io.mainstay.topics.namespace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.topics.api.ConsumerGroupAdmin;
+import io.mainstay.topics.api.GroupOwnerStore;
+import io.mainstay.topics.api.SettingsOutcome;
+import io.mainstay.topics.api.TopicView;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
-import io.mainstay.topics.api.GroupOwnerStore;
-import io.mainstay.topics.api.SettingsOutcome;
-import io.mainstay.topics.api.ConsumerGroupAdmin;
-import io.mainstay.topics.api.TopicView;
-import org.junit.jupiter.api.Test;
+
 class GroupOwnershipTest {
 
     private final Map<String, String> owners = new HashMap<>();
     private final Set<String> groupsInUse = new HashSet<>();
     private boolean finalized = true;
     private boolean coordinatorIsDown;
-    private final GroupOwnership ownership = new GroupOwnership("team-a", new Owners(), new Groups(), () -> finalized);
+    private final GroupOwnership ownership =
+            new GroupOwnership("team-a", new Owners(), new Groups(), () -> finalized);
 
     private GroupAdmission claim(String group, String user) {
         return ownership.claim(group, user).join();
@@ -91,17 +95,24 @@ class GroupOwnershipTest {
     private final class Groups implements ConsumerGroupAdmin {
         @Override
         public CompletableFuture<List<Group>> list() {
-            return CompletableFuture.completedFuture(groupsInUse.stream().map(name -> new Group(name, "Empty", "classic")).toList());
+            return CompletableFuture.completedFuture(
+                    groupsInUse.stream().map(name -> new Group(name, "Empty", "classic")).toList());
         }
 
         @Override
         public CompletableFuture<Details> describe(String name) {
-            List<GroupOffset> offsets = groupsInUse.contains(name) ? List.of(new GroupOffset("orders", 0, 1, 1)) : List.of();
-            return coordinatorIsDown ? CompletableFuture.failedFuture(new IllegalStateException(UNAVAILABLE)) : CompletableFuture.completedFuture(new Details(name, List.of(), offsets));
+            List<GroupOffset> offsets =
+                    groupsInUse.contains(name)
+                            ? List.of(new GroupOffset("orders", 0, 1, 1))
+                            : List.of();
+            return coordinatorIsDown
+                    ? CompletableFuture.failedFuture(new IllegalStateException(UNAVAILABLE))
+                    : CompletableFuture.completedFuture(new Details(name, List.of(), offsets));
         }
 
         @Override
-        public CompletableFuture<ResetOutcome> resetOffsets(String name, TopicView topic, ResetTarget to, boolean dryRun) {
+        public CompletableFuture<ResetOutcome> resetOffsets(
+                String name, TopicView topic, ResetTarget to, boolean dryRun) {
             throw new UnsupportedOperationException();
         }
 
