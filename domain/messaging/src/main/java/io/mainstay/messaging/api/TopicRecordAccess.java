@@ -1,7 +1,5 @@
 package io.mainstay.messaging.api;
 
-import io.mainstay.common.QualifiedName;
-
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;

@@ -2,7 +2,6 @@ package io.mainstay.topics.coordinator;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
-import io.mainstay.common.QualifiedName;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.topics.api.ConsumerGroupAdmin.DeleteOutcome;
 import io.mainstay.topics.api.ConsumerGroupAdmin.Details;

@@ -2,7 +2,6 @@ package io.mainstay.topics.namespace;
 
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.GroupOwnerStore;
-import io.mainstay.topics.api.GroupSettingStore;
 import io.mainstay.topics.api.SettingsOutcome;
 
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
 package io.mainstay.topics.namespace;
 
-import io.mainstay.common.QualifiedName;
 import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.GroupSettingStore;
 import io.mainstay.topics.api.ProducerTransactions;
