@@ -14,9 +14,22 @@ import com.rabbitmq.client.ShutdownSignalException;
 import io.mainstay.cli.AdminCliMain;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.client.ClientOptions;
+import io.mainstay.client.Credentials;
+import io.mainstay.client.Instance;
+import io.mainstay.client.MainstayClient;
 import io.mainstay.head.base.UserWarningFile;
+import io.mainstay.it.transactions.SeataWireClient;
 import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.TestHttp;
 
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -24,8 +37,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -114,6 +130,112 @@ class TeamsTest {
             cli(ExitCode.NOT_FOUND, show + " --namespace bank");
             cli(ExitCode.NOT_FOUND, show);
         }
+    }
+
+    @Test
+    void theApplicationUserWorksInItsHomeOnEveryProtocol() throws Exception {
+        String user = "shop-app";
+        String token = String.valueOf(CliJson.member(shop, "token"));
+        // The printed password works. The test clients then use their common one.
+        byte[] login =
+                (user + ":" + CliJson.member(shop, "password")).getBytes(StandardCharsets.UTF_8);
+        String basic = "Basic " + Base64.getEncoder().encodeToString(login);
+        assertThat(
+                        TestHttp.call(
+                                        "GET",
+                                        node.url("eureka", "/eureka/apps"),
+                                        "",
+                                        "application/json",
+                                        "Authorization",
+                                        basic)
+                                .status())
+                .isEqualTo(200);
+        api(ROOT, "PUT /users/" + user, "{'password':'%s'}".formatted(PASSWORD), 200);
+
+        call(
+                user,
+                "eureka",
+                "POST /eureka/apps/TILL",
+                "{'instance':{'instanceId':'1','app':'TILL','hostName':'localhost','ipAddr':'127.0.0.1','status':'UP','dataCenterInfo':{'name':'MyOwn'}}}",
+                204);
+        try (MainstayClient client =
+                MainstayClient.connect(
+                        ClientOptions.builder()
+                                .addresses("127.0.0.1:" + node.port("grpc"))
+                                .credentials(Credentials.basic(user, PASSWORD))
+                                .build())) {
+            client.register(Instance.of("scale", "1", "127.0.0.1", 80).build())
+                    .acknowledged()
+                    .get(DEADLINE.toSeconds(), TimeUnit.SECONDS);
+            assertThat(client.services().get(DEADLINE.toSeconds(), TimeUnit.SECONDS))
+                    .containsExactlyInAnyOrder("scale", "till");
+        }
+        try (Connection connection = node.amqp(user, "shop")) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare("receipts", true, false, false, null);
+            channel.confirmSelect();
+            channel.basicPublish("", "receipts", null, new byte[3]);
+            channel.waitForConfirmsOrDie(DEADLINE.toMillis());
+            assertThat(channel.basicGet("receipts", true).getBody()).hasSize(3);
+        }
+        try (Admin admin = node.kafkaAdmin(user);
+                KafkaProducer<String, String> producer = node.producer(user)) {
+            admin.createTopics(List.of(new NewTopic("sales", 1, (short) 1))).all().get();
+            assertThat(producer.send(new ProducerRecord<>("sales", "first")).get().offset())
+                    .isZero();
+        }
+        try (ZooKeeper zooKeeper = node.zooKeeper(user)) {
+            zooKeeper.create(
+                    "/prices", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        }
+        call(
+                user,
+                "dtm",
+                "POST /api/dtmsvr/prepare",
+                "{'gid':'checkout','trans_type':'tcc','timeout_to_fail':600}",
+                200);
+        try (SeataWireClient seata = new SeataWireClient(node.port("seata"))) {
+            assertThat(seata.registerTm("till", token)).isTrue();
+            assertThat(seata.begin()).isNotEmpty();
+        }
+
+        Map.of(
+                        "registry services",
+                        "TILL",
+                        "topic list",
+                        "sales",
+                        "znode list /",
+                        "prices",
+                        "transaction list",
+                        "checkout")
+                .forEach(
+                        (list, name) -> {
+                            assertThat(cli(ExitCode.OK, list + " --namespace shop")).contains(name);
+                            assertThat(cli(ExitCode.OK, list + " --namespace bank"))
+                                    .doesNotContain(name);
+                            assertThat(cli(ExitCode.OK, list)).doesNotContain(name);
+                        });
+        Object usage = CliJson.parse(cli(ExitCode.OK, "namespace show shop -o json"));
+        assertThat(CliJson.at(usage, "usage.topics")).hasToString("1");
+        assertThat(CliJson.at(usage, "usage.transactions")).hasToString("2");
+        assertThat(cli(ExitCode.CONFLICT, "namespace delete shop"))
+                .contains("topics: 1", "znodes: ");
+    }
+
+    @Test
+    void theCommandsOfTheGuideCreateAndRemoveATeam() throws Exception {
+        Path guide = Path.of(System.getProperty("mainstay.root", ".."), "docs/guides/teams.md");
+        List<String> commands =
+                Files.readAllLines(guide).stream()
+                        .filter(line -> line.startsWith("    mainstay "))
+                        .toList();
+        assertThat(commands).isNotEmpty();
+        for (String command : commands) {
+            cli(
+                    ExitCode.OK,
+                    command.replaceAll("^ *mainstay | --user root|'", "").replace("shop", "guide"));
+        }
+        cli(ExitCode.NOT_FOUND, "namespace show guide");
     }
 
     @Test

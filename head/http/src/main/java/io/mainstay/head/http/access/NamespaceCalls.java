@@ -185,6 +185,14 @@ final class NamespaceCalls {
         if (!requireExisting(request)) {
             return;
         }
+        if (!usage.isComplete()) {
+            request.respondError(
+                    503,
+                    "UNAVAILABLE",
+                    "cannot check that the namespace is empty: this node has no data replicas",
+                    "Use a node that has them; 'mainstay cluster status --groups' lists them.");
+            return;
+        }
         String name = request.pathParam(0);
         Consumer<Optional<Map<String, Long>>> next =
                 request.onLoop(

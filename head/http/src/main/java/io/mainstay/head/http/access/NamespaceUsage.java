@@ -46,6 +46,13 @@ final class NamespaceUsage {
                         });
     }
 
+    /// Returns false on a node without data replicas, which cannot count transactions and jobs.
+    boolean isComplete() {
+        GlobalTransactionCoordinator transactions =
+                context.find(GlobalTransactionCoordinator.class);
+        return transactions == null || transactions.hasAllReplicas();
+    }
+
     private static void addTopics(TopicNamespace namespace, Map<String, Long> usage) {
         List<TopicView> topics = namespace.clientTopics();
         usage.put(Quota.TOPICS.externalName(), (long) topics.size());
@@ -75,7 +82,7 @@ final class NamespaceUsage {
         addCoordination(namespace, usage);
         GlobalTransactionCoordinator transactions =
                 context.find(GlobalTransactionCoordinator.class);
-        if (transactions != null) {
+        if (transactions != null && transactions.hasAllReplicas()) {
             GlobalTransactionCoordinator own = transactions.in(namespace);
             usage.put(Quota.TRANSACTIONS.externalName(), own.openCount());
             usage.put(Quota.JOBS.externalName(), (long) own.jobs().all().size());
