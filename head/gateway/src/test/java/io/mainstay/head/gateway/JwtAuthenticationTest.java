@@ -110,7 +110,7 @@ class JwtAuthenticationTest {
             }
             assertThat(echo.heads()).hasSize(1);
 
-            published.set(set.replace("k1", "k2"));
+            published.set(set.replace("\"k1\"", "\"k2\""));
             String rotated = token(keys, head.replace("k1", "k2"), good);
             assertThat(send(gateway, "Bearer " + rotated)).startsWith("HTTP/1.1 200");
 
