@@ -202,7 +202,7 @@
     <!-- Set to true to build the program without compiling the tests. -->
     <tests.compile.skip>false</tests.compile.skip>
     <!-- Flags for test JVMs. A module can override them. -->
-    <!-- Most tests end before C2 pays off. Long runs, and modules with many simulations, turn it on. -->
+    <!-- Most tests end before C2 pays off. Long runs, and runs with many seeds, turn it on. -->
     <test.jvm.tiers>-XX:TieredStopAtLevel=1</test.jvm.tiers>
     <!-- Cheap password hashes. The access domain and long runs use the real cost. -->
     <test.jvm.hashing>-Dmainstay.test.argon2-kib=256</test.jvm.hashing>

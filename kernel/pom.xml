@@ -11,10 +11,6 @@
   </parent>
   <artifactId>mainstay-kernel</artifactId>
   <name>Mainstay: kernel</name>
-  <properties>
-    <!-- Simulations run four times as fast with C2. A single JVM avoids compiling their code repeatedly. -->
-    <test.jvm.tiers>-XX:+TieredCompilation</test.jvm.tiers>
-  </properties>
   <dependencies>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-common</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-platform</artifactId></dependency>

@@ -17,6 +17,7 @@ import io.mainstay.testkit.TestNode;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
@@ -202,6 +203,7 @@ class BackupTest {
     /// The restore reads from a pipe, so the test can keep it half-finished for as long as it
     /// needs.
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void killedRestoreLeavesNoNodeAndCanBeRepeated() throws Exception {
         byte[] whole = Files.readAllBytes(backup("killed.backup"));
         Path pipe = directory.resolve("pipe");

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.net.URLEncoder;
@@ -33,6 +34,7 @@ import java.util.Map;
 
 /// Tests the console's messaging pages in a real browser, against one node with users and with
 /// RabbitMQ's Java client. The browser is signed in as an operator.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class ConsoleMessagingTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

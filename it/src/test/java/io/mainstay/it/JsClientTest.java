@@ -7,6 +7,7 @@ import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.TestNode;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.net.URI;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /// Runs the unmodified npm package `eureka-js-client` against a node.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class JsClientTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -13,6 +13,7 @@ import io.mainstay.transactions.client.OutboxRelay;
 
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import javax.sql.DataSource;
 
 /// Tests the Java library's outbox. Its messages arrive once and in order across a kill of the
 /// node, and a rejected message does not block the others.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class OutboxRelayTest {
 
     private static final int COUNT = 3_000;

@@ -12,6 +12,7 @@ import io.mainstay.testkit.NodeProcess;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,14 +30,14 @@ import java.util.concurrent.TimeUnit;
 
 /// Repeatedly kills, stops and pauses a node that leads queues. Clients on other nodes must see
 /// only pauses. A client that loses its node must continue on the next one.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 @ExtendWith(ClusterPermit.class)
 class QueueFaultsTest {
 
-    private static final boolean LONG = Boolean.getBoolean("mainstay.long");
-    private static final int FAULTS = Integer.getInteger("faults", LONG ? 400 : 1);
+    private static final int FAULTS = Integer.getInteger("faults", 400);
     private static final int QUEUES = 3;
-    private static final int PER_SECOND = LONG ? 300 : 30;
-    private static final int MIN_CONFIRMED = (LONG ? 1_250 : 200) * FAULTS;
+    private static final int PER_SECOND = 300;
+    private static final int MIN_CONFIRMED = 1_250 * FAULTS;
 
     /// A fault counts only if it causes a pause at least this long.
     private static final Duration MIN_EFFECTIVE_PAUSE = Duration.ofMillis(150);

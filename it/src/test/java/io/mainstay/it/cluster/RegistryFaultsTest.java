@@ -9,6 +9,7 @@ import io.mainstay.testkit.network.ProxiedNetwork;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,11 +22,11 @@ import java.util.concurrent.TimeUnit;
 
 /// Tests three nodes under every kind of fault. No acknowledged registration may be lost, no
 /// healthy instance may be missing, and no registry may ever be empty.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 @ExtendWith(ClusterPermit.class)
 class RegistryFaultsTest {
 
-    private static final int FAULTS =
-            Integer.getInteger("faults", Boolean.getBoolean("mainstay.long") ? 400 : 1);
+    private static final int FAULTS = Integer.getInteger("faults", 400);
 
     /// Whether to cut links with proxies even where network namespaces are available.
     private static final boolean PROXIED = Boolean.getBoolean("proxied");

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Tests clients that fetch more than fits in the node's memory and then stop reading for a while.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class SlowReaderTest {
 
     private static final String TOPIC = "large";
@@ -62,7 +63,6 @@ class SlowReaderTest {
     /// Each client fetches megabytes from a different offset. Only part of the topic is in the
     /// node's memory.
     @Test
-    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void manySlowReadersDoNotFillTheNode() throws Exception {
         String value = "x".repeat(100_000);
         List<RawKafkaClient> readers = new ArrayList<>();

@@ -13,10 +13,9 @@ import java.nio.file.Path;
 
 /// Tests a stock Spring Boot application with Seata's starter in AT, XA and TCC mode. Only its
 /// server address is changed.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 @Timeout(1_800)
 class SeataStarterTest {
-
-    private static final String LONG = "mainstay.long";
 
     @TempDir Path directory;
 
@@ -45,7 +44,6 @@ class SeataStarterTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = LONG, matches = "true")
     void ordersInPostgreSqlAreAtomic() throws Exception {
         try (SeataShop shop = withPostgreSql()) {
             takeInBothModes(shop, 100);
@@ -54,7 +52,6 @@ class SeataStarterTest {
 
     /// MariaDB shows a prepared XA branch only to the instance that prepared it.
     @Test
-    @EnabledIfSystemProperty(named = LONG, matches = "true")
     void xaBranchesOfTwoInstancesAreAllCommitted() throws Exception {
         try (SeataShop shop = withMariaDb();
                 JavaProcess one = shop.startApplication("XA", 0, 100);
@@ -67,7 +64,6 @@ class SeataStarterTest {
     /// The clients reconnect after a few seconds, and no order is left incomplete.
     @ParameterizedTest
     @ValueSource(strings = {"AT", "XA"})
-    @EnabledIfSystemProperty(named = LONG, matches = "true")
     void ordersStayAtomicWhileTheNodeIsKilled(String mode) throws Exception {
         try (SeataShop shop = withMariaDb();
                 JavaProcess application = shop.startApplication(mode, 0, 2_500)) {
@@ -83,7 +79,6 @@ class SeataStarterTest {
     /// The next process that uses the same database rolls back the incomplete orders.
     @ParameterizedTest
     @ValueSource(strings = {"AT", "XA"})
-    @EnabledIfSystemProperty(named = LONG, matches = "true")
     void ordersStayAtomicWhenTheirApplicationIsKilled(String mode) throws Exception {
         try (SeataShop shop = withMariaDb()) {
             for (int kill = 1; kill <= 3; kill++) {

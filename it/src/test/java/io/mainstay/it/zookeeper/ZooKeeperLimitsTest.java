@@ -27,6 +27,7 @@ import org.apache.zookeeper.proto.SetWatches;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.ByteArrayOutputStream;
@@ -195,6 +196,7 @@ class ZooKeeperLimitsTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void aRecursiveDeletionThatWouldFillTheHeapIsRejected() throws Exception {
         String parent = "/many/" + "p".repeat(500_000);
         String url = node.httpUrl() + "/api/v1/coordination/znodes?all=true&path=/many";
@@ -213,6 +215,7 @@ class ZooKeeperLimitsTest {
 
     /// At 1,000 containers per interval this would take two minutes.
     @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void oneSweepDeletesAllEmptyContainers() throws Exception {
         try (ZooKeeper client = connect(node.zooKeeperPort())) {
             client.multi(List.of(create("/locks", CreateMode.PERSISTENT)));

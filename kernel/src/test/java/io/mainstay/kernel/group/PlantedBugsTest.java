@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /// Proves that the simulation detects each planted bug within its seed budget, under faults that
-/// target it. The same seeds and faults pass without the bug, so the failure is caused by the bug.
+/// target it. A long run also checks that the same seeds and faults pass without the bug.
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock(value = QuietLog.LOG, mode = ResourceAccessMode.READ)
 class PlantedBugsTest {
@@ -248,7 +248,9 @@ class PlantedBugsTest {
                 System.out.printf(
                         "%s: seed %d: %s%n",
                         bug, seed, found.getMessage().lines().findFirst().orElse(""));
-                assertPassesWithout(bug, seed);
+                if (LONG) {
+                    assertPassesWithout(bug, seed);
+                }
                 return;
             }
         }
@@ -256,7 +258,7 @@ class PlantedBugsTest {
     }
 
     private static void assertPassesWithout(Bug bug, int failedSeed) {
-        for (int seed = LONG ? 1 : failedSeed; seed <= failedSeed; seed++) {
+        for (int seed = 1; seed <= failedSeed; seed++) {
             KernelSimulation.run(
                     seed, bug.nodes, bug.mix.get(), bug.workload.get(), PlantedBug.NONE);
         }

@@ -19,13 +19,7 @@ public final class SimulationRunner {
     /// @param test module, class and method, for the command that replays a failing seed
     /// @param seeds the number of seeds that a long run multiplies; a default run has at most two
     public static void run(String test, int seeds, Supplier<SimWorkload> workload) {
-        run(
-                test,
-                SEED_MULTIPLIER > 1 ? seeds : Math.min(seeds, 2),
-                3,
-                FaultMix::allFaults,
-                workload,
-                PlantedBug.NONE);
+        run(test, seeds, 3, FaultMix::allFaults, workload, PlantedBug.NONE);
     }
 
     /// Runs the given number of nodes under the given faults.
@@ -67,7 +61,7 @@ public final class SimulationRunner {
     }
 
     /// @param test module, class and method, for the command that replays a failing seed
-    /// @param seeds the default number of seeds
+    /// @param seeds the number of seeds that a long run multiplies; a default run has at most two
     static SimChecker.Counts run(
             String test,
             int seeds,
@@ -76,7 +70,8 @@ public final class SimulationRunner {
             Supplier<SimWorkload> workload,
             PlantedBug plant) {
         long begin = Long.getLong("mainstay.seed", 0);
-        int count = Integer.getInteger("mainstay.seeds", begin > 0 ? 1 : SEED_MULTIPLIER * seeds);
+        int usual = SEED_MULTIPLIER > 1 ? SEED_MULTIPLIER * seeds : Math.min(seeds, 2);
+        int count = Integer.getInteger("mainstay.seeds", begin > 0 ? 1 : usual);
         long first = begin > 0 ? begin : 1;
         SimChecker.Counts total = new SimChecker.Counts();
         long events = 0;

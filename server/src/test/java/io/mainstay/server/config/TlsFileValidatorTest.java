@@ -123,14 +123,11 @@ class TlsFileValidatorTest {
         KeyPair other = generator.generateKeyPair();
         Path foreign = write("foreign.pem", "PRIVATE KEY", other.getPrivate().getEncoded());
         assertThat(problem(certificate, foreign)).contains("is not the key of the certificate");
+        // A key of the default size takes many seconds to generate.
+        KeyPairGenerator small = KeyPairGenerator.getInstance("RSA");
+        small.initialize(1_024);
         Path rsa =
-                write(
-                        "rsa.pem",
-                        "PRIVATE KEY",
-                        KeyPairGenerator.getInstance("RSA")
-                                .generateKeyPair()
-                                .getPrivate()
-                                .getEncoded());
+                write("rsa.pem", "PRIVATE KEY", small.generateKeyPair().getPrivate().getEncoded());
         assertThat(problem(certificate, rsa))
                 .contains("contains no key for the certificate's algorithm EC");
     }

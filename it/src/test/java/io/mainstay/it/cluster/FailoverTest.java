@@ -1,0 +1,131 @@
+package io.mainstay.it.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.it.transactions.SeataFixture;
+import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.NodeProcess;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/// Clients of the registry, a queue, dtm and Seata continue when one node of three is killed. They
+/// share one cluster, which is most of the cost. The fault tests of `--long` go further.
+@ExtendWith(ClusterPermit.class)
+class FailoverTest {
+    private static final int MESSAGES_PER_SECOND = 20;
+
+    @TempDir Path directory;
+
+    @Test
+    void nothingAcknowledgedIsLost() throws Exception {
+        try (ThreeNodeCluster cluster = new ThreeNodeCluster(directory.resolve("cluster"));
+                Workload sagas = new SagaWorkload(cluster.nodes());
+                Workload seata = new SeataWorkload(directory, cluster.nodes());
+                CheckedQueue queue =
+                        new CheckedQueue(
+                                "orders",
+                                cluster.nodes().get(0).amqpPort(),
+                                cluster.nodes().get(1).amqpPort(),
+                                MESSAGES_PER_SECOND)) {
+            List<NodeProcess> nodes = cluster.nodes();
+            List<Workload> workloads = List.of(seata, sagas);
+            for (Workload workload : workloads) {
+                workload.start();
+                workload.awaitProgress();
+            }
+            try (RollingDeploymentLoad registry = new RollingDeploymentLoad("SHOP", nodes)) {
+                Conditions.await(
+                        "a registration at each node",
+                        Workload.DEADLINE,
+                        () -> registry.registered().size() >= nodes.size());
+                NodeProcess leader = cluster.leader(queue.name);
+                NodeProcess other = nodes.get((nodes.indexOf(leader) + 1) % nodes.size());
+                queue.moveAwayFrom(leader.amqpPort(), other.amqpPort());
+
+                leader.kill();
+
+                long confirmed = queue.confirmed.get();
+                Conditions.await(
+                        "confirms from the queue's next leader",
+                        Workload.DEADLINE,
+                        () -> queue.confirmed.get() > confirmed + MESSAGES_PER_SECOND);
+                queue.stopAndDrain();
+                assertThat(queue.violations).isEmpty();
+                try (HeartbeatingClient late =
+                        new HeartbeatingClient("LATE", "late", 60, nodes, nodes.indexOf(leader))) {
+                    Conditions.await(
+                            "a registration after the kill", Workload.DEADLINE, late::isRegistered);
+                }
+                for (Workload workload : workloads.reversed()) {
+                    workload.awaitProgress();
+                    workload.stop();
+                }
+
+                leader.restart();
+                cluster.awaitHealth();
+                RollingUpgradeTest.awaitRegisteredOnAll(nodes, registry.registered());
+                assertThat(registry.violations()).isEmpty();
+            }
+            for (Workload workload : workloads) {
+                workload.verify();
+            }
+        }
+    }
+
+    /// Commits TCC transactions with Seata's client.
+    private static final class SeataWorkload extends Workload {
+        private final SeataFixture application;
+        private final NodeProcess node;
+        private final Map<Integer, String> xids = new ConcurrentHashMap<>();
+
+        SeataWorkload(Path directory, List<NodeProcess> nodes) throws Exception {
+            node = nodes.getFirst();
+            application = new SeataFixture(directory, false);
+            application.start(
+                    nodes.stream()
+                            .map(each -> "127.0.0.1:" + each.seataPort())
+                            .collect(
+                                    Collectors.joining(
+                                            ";", "seata.service.grouplist.default=", "")));
+        }
+
+        @Override
+        void write(int number) throws Exception {
+            SeataFixture.Result result;
+            try {
+                result = application.run("actions/tcc?commit");
+            } catch (AssertionError failed) {
+                throw new IOException(failed);
+            }
+            if (!result.end().equals("Committed")) {
+                throw new IOException(result.toString());
+            }
+            xids.put(number, result.xid());
+        }
+
+        @Override
+        void verify() throws Exception {
+            for (String xid : xids.values()) {
+                SeataFixture.awaitStatus(node, xid, "succeeded");
+                assertThat(application.call("actions/events?" + xid))
+                        .as(xid)
+                        .contains("confirm")
+                        .doesNotContain("cancel");
+            }
+        }
+
+        @Override
+        void disconnect() {
+            application.close();
+        }
+    }
+}
