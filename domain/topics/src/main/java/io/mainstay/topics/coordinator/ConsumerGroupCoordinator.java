@@ -52,7 +52,7 @@ public final class ConsumerGroupCoordinator {
 
     /// The partitions in other namespaces. There are fewer, because Kafka's runtime keeps a write
     /// buffer of up to 1 MiB for each. Must never change.
-    private static final int NAMESPACE_PARTITIONS = 4;
+    static final int NAMESPACE_PARTITIONS = 4;
 
     private static final long BACKOFF_MS = 20;
 
@@ -106,7 +106,8 @@ public final class ConsumerGroupCoordinator {
             @Nullable PeerRpc rpc) {}
 
     /// @param topicStore the topics of the namespace
-    ConsumerGroupCoordinator(String namespace, TopicStore topicStore, Shared shared) {
+    /// @param keepsWriteBuffers false to allocate a buffer for each batch of writes
+    ConsumerGroupCoordinator(String namespace, TopicStore topicStore, Shared shared, boolean keepsWriteBuffers) {
         int partitionCount = partitionsIn(namespace);
         Executors executors = shared.executors;
         PeerRpc rpc = shared.rpc;
@@ -136,8 +137,7 @@ public final class ConsumerGroupCoordinator {
         }
         CoordinatorStorageAdapter adapter = new CoordinatorStorageAdapter(partitions);
         this.coordinator =
-                CoordinatorAssembly.of(
-                        partitionCount,
+                CoordinatorAssembly.of(partitionCount, keepsWriteBuffers,
                         new CoordinatorAssembly.Parts(
                                 time,
                                 timer,

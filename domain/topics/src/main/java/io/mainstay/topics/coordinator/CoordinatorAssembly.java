@@ -48,7 +48,7 @@ record CoordinatorAssembly(
     /// a rebalance for all.
     private static final int INITIAL_REBALANCE_DELAY_MS = 200;
 
-    private static final int MAX_BUFFER_BYTES = 1 << 20;
+    static final int MAX_BUFFER_BYTES = 1 << 20;
 
     /// The components that Mainstay supplies.
     record Parts(
@@ -60,7 +60,8 @@ record CoordinatorAssembly(
             ExecutorService background,
             SharePersister shares) {}
 
-    static CoordinatorAssembly of(int partitions, Parts parts) {
+    /// @param keepsWriteBuffers whether each partition keeps its write buffer between batches
+    static CoordinatorAssembly of(int partitions, boolean keepsWriteBuffers, Parts parts) {
         GroupCoordinatorConfig config =
                 GroupCoordinatorConfig.fromProps(
                         Map.of(
@@ -96,7 +97,7 @@ record CoordinatorAssembly(
                         // it is syncing.
                         .withAppendLingerMs(OptionalInt.of(0))
                         .withExecutorService(parts.background)
-                        .withCachedBufferMaxBytesSupplier(() -> MAX_BUFFER_BYTES)
+                        .withCachedBufferMaxBytesSupplier(() -> keepsWriteBuffers ? MAX_BUFFER_BYTES : 0)
                         .build();
         return new CoordinatorAssembly(
                 service(log, config, runtime, metrics, groups, parts), runtime, groups);

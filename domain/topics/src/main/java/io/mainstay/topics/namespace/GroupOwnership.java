@@ -1,5 +1,7 @@
 package io.mainstay.topics.namespace;
 
+import java.util.function.Supplier;
+import java.util.OptionalLong;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.GroupOwnerStore;
 import io.mainstay.topics.api.SettingsOutcome;
@@ -19,7 +21,7 @@ import java.util.function.BooleanSupplier;
 /// owned ──release, when a user whose role can write consumes in it──▶ no owner
 /// ```
 /// Until an upgrade from 0.2.0 is finalized, a claim also takes a group that is in use and has no
-/// owner. Such users thus keep the groups in which they were consuming.
+/// owner. [LegacyGroups] covers the groups that nobody has claimed by then.
 public final class GroupOwnership {
 
     /// The groups that one user may own. Owners share [GroupSettingStore#MAX_GROUPS] with settings.
@@ -31,17 +33,35 @@ public final class GroupOwnership {
     private final GroupOwnerStore owners;
     private final ConsumerGroupAdmin groups;
     private final BooleanSupplier isFinalized;
+    private final LegacyGroups legacy;
 
     /// @param owners the owners of the groups of all namespaces
+    /// @param hasLegacyGroups whether the namespace had groups before the upgrade was finalized
     GroupOwnership(
             String namespace,
             GroupOwnerStore owners,
             ConsumerGroupAdmin groups,
-            BooleanSupplier isFinalized) {
+            BooleanSupplier isFinalized,
+            BooleanSupplier hasLegacyGroups) {
         this.namespace = namespace;
         this.owners = owners;
         this.groups = groups;
         this.isFinalized = isFinalized;
+        this.legacy =
+                new LegacyGroups(
+                        owners,
+                        groups,
+                        () -> hasLegacyGroups.getAsBoolean() && isFinalized.getAsBoolean());
+    }
+
+    /// Starts marking the [LegacyGroups] if that is due. Call for each request of a group member,
+    /// so that later groups are not mistaken for them.
+    ///
+    /// @param newestViewerMs supplies the creation time of the newest user whose role cannot write
+    public void markLegacyGroups(Supplier<OptionalLong> newestViewerMs) {
+        if (legacy.isPending()) {
+            legacy.mark(newestViewerMs);
+        }
     }
 
     /// Returns `null` if the group has no owner.
@@ -55,7 +75,9 @@ public final class GroupOwnership {
     }
 
     /// Makes a user the owner of a group, unless others use it.
-    public CompletableFuture<GroupAdmission> claim(String group, String user) {
+    ///
+    /// @param userCreatedMs negative if the user is not stored
+    public CompletableFuture<GroupAdmission> claim(String group, String user, long userCreatedMs) {
         // The owner is read last: a concurrent claim by the same user precedes its group's use.
         return groups.describe(group)
                 .thenCompose(
@@ -66,15 +88,22 @@ public final class GroupOwnership {
                                                         current
                                                                 ? decide(
                                                                         group,
-                                                                        user,
-                                                                        details.isInUse())
+                                                                        user, userCreatedMs, details.isInUse())
                                                                 : completed(UNAVAILABLE)))
                 .exceptionally(_ -> UNAVAILABLE);
     }
 
-    private CompletableFuture<GroupAdmission> decide(String group, String user, boolean isInUse) {
+    private CompletableFuture<GroupAdmission> decide(String group, String user, long userCreatedMs, boolean isInUse) {
+        // Read first: the marks are complete once this is false.
+        boolean awaitsMarks = legacy.isPending();
         if (user.equals(owner(group))) {
             return completed(GroupAdmission.ADMITTED);
+        }
+        if (LegacyGroups.isClaimable(owner(group), userCreatedMs)) {
+            return changeOwner(group, user);
+        }
+        if (isInUse && awaitsMarks) {
+            return completed(UNAVAILABLE);
         }
         if (isInUse && isFinalized.getAsBoolean()) {
             return completed(
@@ -90,14 +119,18 @@ public final class GroupOwnership {
                 .thenCompose(
                         hasRoom ->
                                 hasRoom
-                                        ? owners.changeOwner(StoredNames.of(namespace, group), user)
-                                                .thenApply(GroupOwnership::admission)
+                                        ? changeOwner(group, user)
                                         : completed(
                                                 new GroupAdmission.OverQuota(
                                                         "User '%s' already owns %d groups; reuse or delete one"
                                                                 .formatted(
                                                                         user,
                                                                         MAX_GROUPS_PER_USER))));
+    }
+
+    private CompletableFuture<GroupAdmission> changeOwner(String group, String user) {
+        return owners.changeOwner(StoredNames.of(namespace, group), user)
+                .thenApply(GroupOwnership::admission);
     }
 
     /// At the limit, releases the user's groups that have been deleted or have expired.

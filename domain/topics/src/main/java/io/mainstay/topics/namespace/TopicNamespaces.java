@@ -1,5 +1,6 @@
 package io.mainstay.topics.namespace;
 
+import io.mainstay.topics.api.TopicView;
 import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.GroupOwnerStore;
@@ -73,6 +74,13 @@ public final class TopicNamespaces {
                         namespace,
                         cluster.groupOwners,
                         groups.admin(),
-                        cluster.transactions::supportsEpochBump));
+                        cluster.transactions::supportsEpochBump,
+                        () -> hasLegacyGroups(namespace)));
+    }
+
+    private boolean hasLegacyGroups(String namespace) {
+        TopicView offsets =
+                cluster.topics.topics().in(namespace).topic(ConsumerGroupCoordinator.TOPIC);
+        return offsets != null && offsets.legacy();
     }
 }

@@ -1,5 +1,6 @@
 package io.mainstay.topics.namespace;
 
+import java.util.OptionalLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.topics.api.ConsumerGroupAdmin;
@@ -22,12 +23,13 @@ class GroupOwnershipTest {
     private final Map<String, String> owners = new HashMap<>();
     private final Set<String> groupsInUse = new HashSet<>();
     private boolean finalized = true;
+    private boolean upgraded;
     private boolean coordinatorIsDown;
     private final GroupOwnership ownership =
-            new GroupOwnership("team-a", new Owners(), new Groups(), () -> finalized);
+            new GroupOwnership("default", new Owners(), new Groups(), () -> finalized, () -> upgraded);
 
     private GroupAdmission claim(String group, String user) {
-        return ownership.claim(group, user).join();
+        return ownership.claim(group, user, 100).join();
     }
 
     @Test
@@ -48,6 +50,25 @@ class GroupOwnershipTest {
         assertThat(claim("active", "ann")).isEqualTo(GroupAdmission.ADMITTED);
         assertThat(claim("active", "bob")).isInstanceOf(GroupAdmission.Denied.class);
         assertThat(claim("idle", "ann")).isInstanceOf(GroupAdmission.Denied.class);
+    }
+
+    @Test
+    void aViewerFromBeforeTheUpgradeClaimsAGroupThatNobodyHasUsedSince() {
+        upgraded = true;
+        groupsInUse.addAll(List.of("idle", "of-a-service"));
+        assertThat(claim("idle", "ann")).isEqualTo(new GroupAdmission.Unavailable());
+
+        ownership.markLegacyGroups(() -> OptionalLong.of(100));
+        ownership.release("of-a-service").join();
+        groupsInUse.add("later");
+        ownership.markLegacyGroups(() -> OptionalLong.of(200));
+
+        assertThat(ownership.claim("idle", "new", 200).join())
+                .isInstanceOf(GroupAdmission.Denied.class);
+        assertThat(claim("idle", "ann")).isEqualTo(GroupAdmission.ADMITTED);
+        for (String group : groupsInUse) {
+            assertThat(claim(group, "bob")).isInstanceOf(GroupAdmission.Denied.class);
+        }
     }
 
     @Test

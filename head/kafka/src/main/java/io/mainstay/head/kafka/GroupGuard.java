@@ -1,5 +1,10 @@
 package io.mainstay.head.kafka;
 
+import io.mainstay.access.api.UserInfo;
+import io.mainstay.access.api.Role;
+import io.mainstay.access.api.AccessControl;
+import java.util.function.Supplier;
+import java.util.OptionalLong;
 import io.mainstay.access.api.AuditLog;
 import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
@@ -33,11 +38,13 @@ import java.util.function.BiConsumer;
 /// Decides whether a client may consume in a group, after its role and the ACLs have allowed the
 /// request. Applies [GroupOwnership] and [GroupQuota]. A request waits only when a group is new or
 /// changes its owner.
-record GroupGuard(String namespace, GroupOwnership ownership, GroupQuota quota) {
+record GroupGuard(String namespace, GroupOwnership ownership, GroupQuota quota, AccessControl access) {
 
     /// Wraps the handler of a request that changes a group's members or offsets.
     BiConsumer<KafkaCall, KafkaPermissions> wrap(BiConsumer<KafkaCall, KafkaPermissions> handler) {
+        Supplier<OptionalLong> newestViewerMs = this::newestViewerMs;
         return (call, permissions) -> {
+            ownership.markLegacyGroups(newestViewerMs);
             CompletableFuture<GroupAdmission> pending = check(call.request().data(), permissions);
             if (pending == null) {
                 handler.accept(call, permissions);
@@ -61,6 +68,13 @@ record GroupGuard(String namespace, GroupOwnership ownership, GroupQuota quota) 
                         call.loop());
             }
         };
+    }
+
+    private OptionalLong newestViewerMs() {
+        return access.users().stream()
+                .filter(user -> user.role() == Role.VIEWER)
+                .mapToLong(UserInfo::createdMs)
+                .max();
     }
 
     /// Returns `null` if the request is admitted at once.
@@ -104,7 +118,7 @@ record GroupGuard(String namespace, GroupOwnership ownership, GroupQuota quota) 
         return group.isEmpty()
                 ? CompletableFuture.completedFuture(
                         new GroupAdmission.Denied("The group without a name cannot have an owner"))
-                : ownership.claim(group, user);
+                : ownership.claim(group, user, permissions.user().createdMs());
     }
 
     /// An operator who moves a group's offsets leaves the group to its owner.
