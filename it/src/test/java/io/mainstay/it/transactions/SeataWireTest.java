@@ -284,6 +284,19 @@ class SeataWireTest {
     }
 
     @Test
+    void anRmIsClosedWhenATmOfAnotherNamespaceReplacesTheOneThatAdmittedIt() throws Exception {
+        SeataWireClient first = tmOfTeam("first", "team-a", "namesake");
+        SeataWireClient rm = connect();
+        assertThat(rm.registerRm("namesake")).isTrue();
+        // The node closes this connection, so it has ended before the next TM registers.
+        assertThat(first.registerTm("namesake", "no token")).isFalse();
+        assertThatThrownBy(first::begin).isInstanceOf(IOException.class);
+        tmOfTeam("next", "team-b", "namesake");
+
+        assertThatThrownBy(() -> rm.registerRm("namesake")).isInstanceOf(IOException.class);
+    }
+
+    @Test
     void aConnectionIsClosedWhenTheHomeOfItsUserChanges() throws Exception {
         SeataWireClient tm = tmOfTeam("moved", "team-a", "moved");
         asRoot("moved", "{\"home\":\"team-b\"}");

@@ -179,7 +179,7 @@ final class SeataLogin {
         return current == null
                 || !authorize(current)
                 || !current.home().equals(namespace)
-                || (rm != null && tm == null && pairs.isAmbiguous(rm));
+                || (rm != null && tm == null && pairs.hasTmOutside(namespace(), rm));
     }
 
     /// An RM registers again for each further resource.

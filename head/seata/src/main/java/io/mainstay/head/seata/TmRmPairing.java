@@ -19,7 +19,8 @@ import java.util.function.Predicate;
 /// admits one RM connection with the same host, application id and transaction service group.
 ///
 /// If TMs of several namespaces have the same identity, an RM could belong to any of them, so none
-/// is admitted or kept.
+/// is admitted. An RM is not kept beside a TM of another namespace either, even after its own TM has
+/// disconnected.
 final class TmRmPairing {
 
     record Identity(String host, String application, String group) {}
@@ -28,12 +29,12 @@ final class TmRmPairing {
     private final Map<Identity, List<Principal>> tms = new HashMap<>();
     private final Map<Identity, Integer> rms = new HashMap<>();
 
-    /// The identities whose TMs are in several namespaces. Changed under this object's lock.
-    private final Set<Identity> ambiguous = ConcurrentHashMap.newKeySet();
+    /// The namespaces of the open TMs; no set is empty. Changed under this object's lock.
+    private final Map<Identity, Set<String>> namespaces = new ConcurrentHashMap<>();
 
     synchronized void addTm(Identity key, Principal user) {
         tms.computeIfAbsent(key, _ -> new ArrayList<>()).add(user);
-        updateAmbiguous(key);
+        updateNamespaces(key);
     }
 
     synchronized void removeTm(Identity key, Principal user) {
@@ -41,19 +42,26 @@ final class TmRmPairing {
         if (users != null && users.remove(user) && users.isEmpty()) {
             tms.remove(key);
         }
-        updateAmbiguous(key);
+        updateNamespaces(key);
     }
 
-    private void updateAmbiguous(Identity key) {
-        if (tms.getOrDefault(key, List.of()).stream().map(Principal::home).distinct().count() > 1) {
-            ambiguous.add(key);
+    private void updateNamespaces(Identity key) {
+        List<Principal> users = tms.get(key);
+        if (users == null) {
+            namespaces.remove(key);
         } else {
-            ambiguous.remove(key);
+            namespaces.put(key, Set.copyOf(users.stream().map(Principal::home).toList()));
         }
     }
 
     boolean isAmbiguous(Identity key) {
-        return !ambiguous.isEmpty() && ambiguous.contains(key);
+        return namespaces.getOrDefault(key, Set.of()).size() > 1;
+    }
+
+    /// Returns whether a TM with this identity is connected in a namespace other than this one.
+    boolean hasTmOutside(String namespace, Identity key) {
+        Set<String> found = namespaces.get(key);
+        return found != null && (found.size() > 1 || !found.contains(namespace));
     }
 
     /// Returns the user that the RM acts as, or `null` if every authenticated TM with this key
