@@ -236,5 +236,11 @@ class TransactionNamespacesTest {
         assertThat(node.api("small", "PUT /jobs/two", job, 400)).contains("1 jobs");
         assertThat(node.api(ROOT, "DELETE /namespaces/small", "", 409))
                 .contains("jobs: 1", "transactions: 1");
+
+        node.api("small", "DELETE /jobs/one", "", 200);
+        dtm("small", "POST /abort", tcc("two"), 200);
+        node.deleteUser("small");
+        assertThat(node.api(ROOT, "DELETE /namespaces/small", "", 409))
+                .contains("ended transactions");
     }
 }

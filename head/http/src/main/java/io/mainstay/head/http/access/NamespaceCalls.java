@@ -214,6 +214,10 @@ final class NamespaceCalls {
                         .filter(count -> count.getValue() > 0)
                         .map(count -> count.getKey() + ": " + count.getValue())
                         .collect(Collectors.joining(", "));
+        if (data.isEmpty() && usage.hasTransactions(name)) {
+            // A new namespace of this name would show them, and ignore a submit with their gids.
+            data = "ended transactions, until transactions.keep-ms has passed";
+        }
         // The domain rejects `default`, whatever it contains.
         if (data.isEmpty() || name.equals(NamespaceName.DEFAULT)) {
             access.removeNamespace(

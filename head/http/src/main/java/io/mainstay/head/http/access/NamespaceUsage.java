@@ -1,5 +1,6 @@
 package io.mainstay.head.http.access;
 
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.Position;
 import io.mainstay.access.api.Quota;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationTrees;
@@ -51,6 +52,14 @@ final class NamespaceUsage {
         GlobalTransactionCoordinator transactions =
                 context.find(GlobalTransactionCoordinator.class);
         return transactions == null || transactions.hasAllReplicas();
+    }
+
+    /// Returns whether the node retains a transaction of the namespace, even one that has ended.
+    boolean hasTransactions(String namespace) {
+        GlobalTransactionCoordinator transactions =
+                context.find(GlobalTransactionCoordinator.class);
+        return transactions != null
+                && !transactions.in(namespace).list(_ -> true, Position.START, 1).isEmpty();
     }
 
     private static void addTopics(TopicNamespace namespace, Map<String, Long> usage) {
