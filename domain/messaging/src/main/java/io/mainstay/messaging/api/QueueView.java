@@ -41,6 +41,10 @@ public record QueueView(
     /// Returns the namespace of the topic that a stream exposes: `default` in the virtual host `/`,
     /// and otherwise the name of the virtual host.
     public String topicNamespace() {
+        return topicNamespaceOf(vhost);
+    }
+
+    static String topicNamespaceOf(String vhost) {
         return vhost.equals("/") ? NamespaceName.DEFAULT : vhost;
     }
 

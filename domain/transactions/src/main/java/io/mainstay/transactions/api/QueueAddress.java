@@ -1,5 +1,7 @@
 package io.mainstay.transactions.api;
 
+import java.util.function.Predicate;
+import io.mainstay.messaging.api.TopicStreamGuard;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.TopologyView;
@@ -93,12 +95,16 @@ public record QueueAddress(String vhost, String exchange, String routingKey) {
         return exchange.isEmpty() ? "amq.default" : exchange;
     }
 
-    /// Returns whether the user's permissions in the virtual host allow publishing here. Topic
-    /// permissions apply to topic exchanges only.
-    public boolean isWritableBy(String user, TopologyView view) {
+    /// Returns whether the user's permissions in the virtual host allow publishing here, and no
+    /// route leads to a Kafka topic outside its namespaces. Topic permissions apply to topic
+    /// exchanges only.
+    ///
+    /// @param canAccess whether the user has rights in a namespace
+    public boolean isWritableBy(String user, Predicate<String> canAccess, TopologyView view) {
         VhostView host = view.vhost(vhost);
         ExchangeView found = host == null ? null : host.exchange(exchange);
         return view.isPermitted(user, vhost, Operation.WRITE, permissionName())
+                && new TopicStreamGuard(view, canAccess).findForExchange(vhost, exchange, routingKey) == null
                 && ((found != null && found.routing() != ExchangeView.Routing.TOPIC)
                         || view.isTopicPermitted(
                                 user, vhost, exchange, Operation.WRITE, routingKey));

@@ -1,5 +1,7 @@
 package io.mainstay.head.amqp;
 
+import io.mainstay.messaging.api.TopologyChange;
+import io.mainstay.messaging.api.TopicStreamGuard;
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.AuditLog;
 import io.mainstay.access.api.Authorizer;
@@ -112,17 +114,37 @@ final class AmqpAuthorizer {
     /// Checks that the user may read the Kafka topic that a stream exposes, if it exposes one. The
     /// topics domain rejects streams of topics that have ACLs.
     void checkTopicStream(QueueView queue) throws AmqpException {
-        checkTopicStream(Operation.READ, queue);
+        String topic = queue.topic();
+        if (topic != null) {
+            checkKafkaTopic(Operation.READ, new TopicStreamGuard.Topic(queue.topicNamespace(), topic));
+        }
     }
 
-    void checkTopicStream(Operation operation, QueueView queue) throws AmqpException {
-        String topic = queue.topic();
+    /// Checks that the user may write to the Kafka topics that a message for this queue can reach.
+    void checkPublishTarget(QueueView queue) throws AmqpException {
+        if (queue.topic() != null || queue.type() == QueueView.Type.DELAYED) {
+            checkKafkaTopic(Operation.WRITE, topicStreams().findForTarget(queue));
+        }
+    }
+
+    /// Checks that the user may write to the Kafka topics that a change creates a route to.
+    void checkTopicRoutes(TopologyChange change) throws AmqpException {
+        checkKafkaTopic(Operation.WRITE, topicStreams().findForChange(change));
+    }
+
+    private TopicStreamGuard topicStreams() {
+        Principal current = currentUser();
+        return new TopicStreamGuard(
+                topology.view(), namespace -> current != null && current.canAccess(namespace));
+    }
+
+    private void checkKafkaTopic(Operation operation, TopicStreamGuard.@Nullable Topic topic)
+            throws AmqpException {
         if (topic == null) {
             return;
         }
         Principal current = currentUser();
-
-        Resource resource = new Resource(ResourceType.TOPIC, queue.topicNamespace(), topic);
+        Resource resource = new Resource(ResourceType.TOPIC, topic.namespace(), topic.name());
         if (current == null
                 || !Authorizer.authorize(current, Action.MESSAGE, resource).isAllowed()) {
             throw new AmqpException(

@@ -291,7 +291,9 @@ final class AmqpChannel {
     /// Applies a topology change. Later methods wait until it completes.
     ///
     /// @param id the id of the requesting method
-    void changeTopology(int id, TopologyChange change, Continuation<TopologyOutcome.Done> then) {
+    void changeTopology(int id, TopologyChange change, Continuation<TopologyOutcome.Done> then)
+            throws AmqpException {
+        connection.authorizer().checkTopicRoutes(change);
         pause();
         connection
                 .topology()

@@ -180,7 +180,7 @@ final class AmqpPublishHandler implements PublishListener {
             vhost.route(exchange, routingKeys, content, targets);
         }
         for (int i = 0; i < targets.size(); i++) {
-            channel.connection().authorizer().checkTopicStream(Operation.WRITE, targets.get(i));
+            channel.connection().authorizer().checkPublishTarget(targets.get(i));
         }
     }
 

@@ -1,5 +1,7 @@
 package io.mainstay.head.rabbitmq;
 
+import io.mainstay.messaging.api.TopologyChange;
+import io.mainstay.messaging.api.TopicStreamGuard;
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.AuditLog;
 import io.mainstay.access.api.Authorizer;
@@ -117,13 +119,22 @@ record ManagementUser(
         }
     }
 
-    /// Checks that the user may write to the Kafka topic that a stream exposes, if it exposes one.
-    void checkTopicStream(QueueView queue) throws ManagementApiException {
-        String topic = queue.topic();
+    /// Checks that the user may write to the Kafka topics that a message for this queue can reach.
+    void checkPublishTarget(TopologyView view, QueueView queue) throws ManagementApiException {
+        checkKafkaTopic(new TopicStreamGuard(view, principal::canAccess).findForTarget(queue));
+    }
+
+    /// Checks that the user may write to the Kafka topics that a change creates a route to.
+    void checkTopicRoutes(TopologyView view, TopologyChange change) throws ManagementApiException {
+        checkKafkaTopic(new TopicStreamGuard(view, principal::canAccess).findForChange(change));
+    }
+
+    private void checkKafkaTopic(TopicStreamGuard.@Nullable Topic topic)
+            throws ManagementApiException {
         if (topic == null) {
             return;
         }
-        Resource resource = new Resource(ResourceType.TOPIC, queue.topicNamespace(), topic);
+        Resource resource = new Resource(ResourceType.TOPIC, topic.namespace(), topic.name());
         if (!Authorizer.authorize(principal, Action.MESSAGE, resource).isAllowed()) {
             throw ManagementApiException.notAuthorised(
                     "ACCESS_REFUSED - write access to %s refused for user '%s'"

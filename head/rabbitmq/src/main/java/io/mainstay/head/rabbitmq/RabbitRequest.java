@@ -154,7 +154,9 @@ record RabbitRequest(
     }
 
     /// Applies a topology change. Runs `then` on success, and responds with an error otherwise.
-    void changeTopology(TopologyChange change, Step<TopologyOutcome.Done> then) {
+    void changeTopology(TopologyChange change, Step<TopologyOutcome.Done> then)
+            throws ManagementApiException {
+        caller().checkTopicRoutes(services.messaging().topology().view(), change);
         await(
                 services.messaging().topology().change(change),
                 outcome -> then.accept(RabbitErrorMapper.requireDone(outcome)));

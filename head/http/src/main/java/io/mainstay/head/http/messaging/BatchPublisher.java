@@ -60,8 +60,7 @@ final class BatchPublisher {
                     if (!all.stream()
                             .allMatch(
                                     item ->
-                                            VhostPermissionGuard.authorizeTopics(
-                                                    request, item.targets))) {
+                                            VhostPermissionGuard.authorizeTargets(request, messaging, item.targets))) {
                         return;
                     }
                     new BatchPublisher(

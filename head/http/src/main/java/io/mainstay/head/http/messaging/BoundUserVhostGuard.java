@@ -1,5 +1,6 @@
 package io.mainstay.head.http.messaging;
 
+import io.mainstay.messaging.api.TopicStreamGuard;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.Messaging;
@@ -61,9 +62,15 @@ record BoundUserVhostGuard(AdminRequest request, TopologyView view) {
     }
 
     boolean authorizeChange(TopologyChange change) {
-        if (!request.principal().isBound()) {
-            return true;
-        }
+        return !request.principal().isBound()
+                || (authorizeByPermissions(change)
+                        && VhostPermissionGuard.authorizeTopic(
+                                request,
+                                new TopicStreamGuard(view, request.principal()::canAccess)
+                                        .findForChange(change)));
+    }
+
+    private boolean authorizeByPermissions(TopologyChange change) {
         return switch (change) {
             case TopologyChange.DeclareQueue queue ->
                     authorizeDeclare(

@@ -177,7 +177,7 @@ final class MessageCalls {
                                             request, vhost, to);
                     if (source != null
                             && target != null
-                            && VhostPermissionGuard.authorizeTopics(request, List.of(target))) {
+                            && VhostPermissionGuard.authorizeTargets(request, messaging, List.of(target))) {
                         MessageMover.start(
                                 request,
                                 MessagingCallSupport.openSession(request, messaging),
@@ -212,7 +212,7 @@ final class MessageCalls {
                     vhost.route(exchange, message.routingKey(), message, targets);
                     if (targets.isEmpty()) {
                         request.respond(200, new PublishedJson(0));
-                    } else if (VhostPermissionGuard.authorizeTopics(request, targets)) {
+                    } else if (VhostPermissionGuard.authorizeTargets(request, messaging, targets)) {
                         send(request, messaging, message, new ArrayList<>(targets));
                     }
                 });

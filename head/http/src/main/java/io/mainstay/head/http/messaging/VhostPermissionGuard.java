@@ -1,5 +1,7 @@
 package io.mainstay.head.http.messaging;
 
+import org.jspecify.annotations.Nullable;
+import io.mainstay.messaging.api.TopicStreamGuard;
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
@@ -32,21 +34,23 @@ final class VhostPermissionGuard {
             return false;
         }
         QueueView queue = vhost.queue(name);
-        return queue == null || authorizeTopics(request, List.of(queue));
+        return queue == null || authorizeTargets(request, messaging, List.of(queue));
     }
 
-    /// Authorizes reading or writing the topics that the streams among the queues expose.
-    static boolean authorizeTopics(AdminRequest request, Collection<QueueView> queues) {
-        for (QueueView queue : queues) {
-            String topic = queue.topic();
-            if (topic != null
-                    && !request.authorize(
-                            Action.MESSAGE,
-                            new Resource(ResourceType.TOPIC, queue.topicNamespace(), topic))) {
-                return false;
-            }
-        }
-        return true;
+    /// Authorizes using the topics that the queues expose or deliver to.
+    static boolean authorizeTargets(
+            AdminRequest request, Messaging messaging, Collection<QueueView> queues) {
+        TopicStreamGuard guard =
+                new TopicStreamGuard(messaging.topology().view(), request.principal()::canAccess);
+        return queues.stream()
+                .allMatch(queue -> authorizeTopic(request, guard.findForTarget(queue)));
+    }
+
+    static boolean authorizeTopic(AdminRequest request, TopicStreamGuard.@Nullable Topic topic) {
+        return topic == null
+                || request.authorize(
+                        Action.MESSAGE,
+                        new Resource(ResourceType.TOPIC, topic.namespace(), topic.name()));
     }
 
     /// Authorizes a binding, which copies an exchange's messages to a queue that the caller may be

@@ -1,5 +1,6 @@
 package io.mainstay.head.http.transactions;
 
+import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.ResourceType;
 import io.mainstay.head.http.router.AdminAuditLog;
@@ -120,7 +121,8 @@ record JobCalls(
         } catch (IllegalArgumentException invalid) {
             throw new BadRequestException("target", String.valueOf(invalid.getMessage()), "");
         }
-        if (address.isWritableBy(request.principal().name(), messaging.topology().view())) {
+        Principal user = request.principal();
+        if (address.isWritableBy(user.name(), user::canAccess, messaging.topology().view())) {
             return true;
         }
         request.denyByAcl("publish to " + address.describe());
