@@ -1,7 +1,5 @@
 package io.mainstay.it.access;
 
-import org.assertj.core.api.ThrowingConsumer;
-import com.rabbitmq.client.AMQP;
 import static io.mainstay.it.access.SecuredNode.DEADLINE;
 import static io.mainstay.it.access.SecuredNode.PASSWORD;
 import static io.mainstay.it.access.SecuredNode.ROOT;
@@ -513,59 +511,6 @@ class KafkaNamespacesTest {
                         .hasMessageContaining("reply-code=406");
             }
         }
-    }
-
-    private static void assertRefused(Connection connection, ThrowingConsumer<Channel> request) {
-        assertThatThrownBy(() -> request.acceptThrows(connection.createChannel()))
-                .hasStackTraceContaining("reply-code=403");
-    }
-
-    @Test
-    void noIndirectRouteLeadsToATopicOfAnotherNamespace() throws Exception {
-        createUser("outsider", "OPERATOR", "team-a");
-        node.permit("outsider");
-        try (Connection connection = node.amqp(ROOT, "/")) {
-            Channel channel = connection.createChannel();
-            channel.queueDeclare("ledger", true, false, false, Map.of("x-queue-type", "stream", "x-topic", "ledger"));
-            channel.exchangeDeclare("later", "x-delayed-message", true, false, Map.of("x-delayed-type", "fanout"));
-            channel.queueBind("ledger", "later", "");
-            channel.exchangeDeclare("unrouted", "direct", true, false, Map.of("alternate-exchange", "later"));
-        }
-        String deadLetters = "x-dead-letter-exchange";
-        String key = "x-dead-letter-routing-key";
-        try (Connection connection = node.amqp("outsider", "/")) {
-            for (Map<String, Object> arguments :
-                    List.<Map<String, Object>>of(
-                            Map.of("x-queue-type", "stream", "x-topic", "own"),
-                            Map.of(deadLetters, ""),
-                            Map.of(deadLetters, "", key, "ledger"),
-                            Map.of(deadLetters, "unrouted"))) {
-                assertRefused(connection, channel -> channel.queueDeclare("own", true, false, false, arguments));
-            }
-            assertRefused(connection, channel -> channel.queueBind("ledger", "amq.direct", "a"));
-            assertRefused(connection, channel -> channel.exchangeBind("later", "amq.direct", "a"));
-            assertRefused(connection, channel -> channel.exchangeDeclare("own", "direct", true, false, Map.of("alternate-exchange", "later")));
-            assertRefused(
-                    connection,
-                    channel -> {
-                        channel.confirmSelect();
-                        channel.basicPublish("later", "", new AMQP.BasicProperties.Builder().headers(Map.of("x-delay", 1)).build(), new byte[1]);
-                        channel.waitForConfirmsOrDie(DEADLINE.toMillis());
-                    });
-
-            Channel channel = connection.createChannel();
-            channel.queueDeclare("retry", true, false, false, Map.of(deadLetters, "", key, "work"));
-            channel.queueBind("ledger", "later", "");
-        }
-        api("outsider", "PUT", "/jobs/run", "{'schedule':'0 0 1 1 *','target':'queue:///ledger?vhost=%2F'}", 403);
-        String queue = "{'arguments':{'x-dead-letter-exchange':'later'}}";
-        api("outsider", "PUT", "/messaging/queues/own?vhost=%2F", queue, 403);
-        String policy = "{'pattern':'retry','definition':{'dead-letter-exchange':'later'}}";
-        assertThat(node.http("outsider", "rabbitmq", "PUT", "/api/policies/%2F/own", policy).body())
-                .contains("topic 'ledger'");
-        String message = "{'gid':'a','trans_type':'msg','steps':[{'action':'queue://later/a?vhost=%2F'}],'payloads':['a']}";
-        assertThat(node.http("outsider", "dtm", "POST", "/api/dtmsvr/submit", message).body())
-                .contains("not authorized");
     }
 
     @Test

@@ -82,17 +82,24 @@ class TeamsClusterTest {
     private String cli(String... arguments) throws Exception {
         Map<String, String> environment =
                 Map.of(
-                        "MAINSTAY_SERVER", nodes.getLast().httpUrl(),
-                        "MAINSTAY_USER", "root",
-                        "MAINSTAY_PASSWORD", PASSWORD,
-                        "MAINSTAY_NEW_PASSWORD", PASSWORD);
+                        "MAINSTAY_SERVER",
+                        nodes.getLast().httpUrl(),
+                        "MAINSTAY_USER",
+                        "root",
+                        "MAINSTAY_PASSWORD",
+                        PASSWORD,
+                        "MAINSTAY_NEW_PASSWORD",
+                        PASSWORD);
         CliRunner.Result result = new CliRunner(directory).run(environment, arguments);
         assertThat(result.exitCode()).as(result.toString()).isZero();
         return result.out();
     }
 
     private void createUser(String name, String role) {
-        as("root").api("PUT /users/" + name, "{'role':'%s','password':'%s'}".formatted(role, PASSWORD));
+        as("root")
+                .api(
+                        "PUT /users/" + name,
+                        "{'role':'%s','password':'%s'}".formatted(role, PASSWORD));
     }
 
     private void awaitHealth() {
@@ -110,7 +117,9 @@ class TeamsClusterTest {
                         ? EarlierBuild.classpath(directory, "ee71b888")
                         : program + "/lib/*";
         List<TestHost> hosts = List.of(TestHost.local(), TestHost.local(), TestHost.local());
-        nodes = open(new ThreeNodeCluster(released, directory, hosts, "cluster.replicas=true")).nodes();
+        nodes =
+                open(new ThreeNodeCluster(released, directory, hosts, "cluster.replicas=true"))
+                        .nodes();
         FakeBranchService service = open(new FakeBranchService());
         upgradeWithViewer();
         cli("team", "create", "shop");
@@ -123,7 +132,10 @@ class TeamsClusterTest {
         for (NodeProcess node : nodes) {
             node.kill();
             for (OpenWork each : work) {
-                Conditions.await("a new leader", DEADLINE, () -> each.session.setData("/", null, -1) != null);
+                Conditions.await(
+                        "a new leader",
+                        DEADLINE,
+                        () -> each.session.setData("/", null, -1) != null);
             }
             node.restart();
             awaitHealth();
@@ -171,7 +183,8 @@ class TeamsClusterTest {
             awaitHealth();
             if (node.equals(nodes.getFirst())) {
                 for (String group : GROUPS) {
-                    assertThat(as("viewer").consume("view-" + group, "clicks")).containsExactly("one");
+                    assertThat(as("viewer").consume("view-" + group, "clicks"))
+                            .containsExactly("one");
                 }
             }
         }
@@ -192,13 +205,20 @@ class TeamsClusterTest {
             admin.createTopics(List.of(new NewTopic("orders", 1, (short) 3))).all().get();
         }
         KafkaProducer<String, String> producer =
-                open(team.producer(Map.of("transactional.id", "same", "transaction.timeout.ms", 900_000)));
+                open(
+                        team.producer(
+                                Map.of(
+                                        "transactional.id",
+                                        "same",
+                                        "transaction.timeout.ms",
+                                        900_000)));
         producer.initTransactions();
         producer.beginTransaction();
         producer.send(new ProducerRecord<>("orders", user)).get();
         for (String group : GROUPS) {
             producer.sendOffsetsToTransaction(
-                    Map.of(ORDERS, new OffsetAndMetadata(1, user)), new ConsumerGroupMetadata(group));
+                    Map.of(ORDERS, new OffsetAndMetadata(1, user)),
+                    new ConsumerGroupMetadata(group));
         }
 
         ZooKeeper session = open(team.zooKeeper());
@@ -219,9 +239,11 @@ class TeamsClusterTest {
                 "POST /submit",
                 "{'gid':'same','trans_type':'saga','retry_interval':1,'steps':[{'action':'%s','compensate':''}],'payloads':['%s']}"
                         .formatted(service.url("/" + user), user));
-        as("root").api(
-                "PUT /jobs/yearly?namespace=" + namespace(user),
-                "{'schedule':'0 0 1 1 *','target':'%s'}".formatted(service.url("/" + user)));
+        as("root")
+                .api(
+                        "PUT /jobs/yearly?namespace=" + namespace(user),
+                        "{'schedule':'0 0 1 1 *','target':'%s'}"
+                                .formatted(service.url("/" + user)));
         return new OpenWork(team, producer, session, watch);
     }
 
@@ -238,14 +260,17 @@ class TeamsClusterTest {
         work.producer.commitTransaction();
         assertThat(work.team.consume("reader", "orders")).containsExactly(user);
 
-        assertThat(work.watch).as("the watch, after /done was created in other namespaces").isNotDone();
+        assertThat(work.watch)
+                .as("the watch, after /done was created in other namespaces")
+                .isNotDone();
         assertThat(work.session.exists("/leader", false).getEphemeralOwner())
                 .isEqualTo(work.session.getSessionId());
         work.session.create("/done", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         assertThat(work.watch.get(DEADLINE.toSeconds(), TimeUnit.SECONDS)).isEqualTo("/done");
 
         String session =
-                work.team.api("POST /coordination/sessions", "{'timeoutMs':40000}")
+                work.team
+                        .api("POST /coordination/sessions", "{'timeoutMs':40000}")
                         .replaceFirst("(?s).*\"session\":\"([^\"]+)\".*", "$1");
         work.team.api("PUT /coordination/locks/nightly", "{'session':'%s'}".formatted(session));
 
@@ -266,12 +291,20 @@ class TeamsClusterTest {
                 Conditions.await(
                         "the offset of group " + group + " of " + user,
                         DEADLINE,
-                        () -> user.equals(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get().get(ORDERS).metadata()));
+                        () ->
+                                user.equals(
+                                        admin.listConsumerGroupOffsets(group)
+                                                .partitionsToOffsetAndMetadata()
+                                                .get()
+                                                .get(ORDERS)
+                                                .metadata()));
             }
         }
         assertThat(team.api("GET /coordination/counters/visits", "")).contains(":" + visits(user));
         assertThat(team.dtm("GET /query?gid=same", "")).contains("\"succeed\"", "/" + user);
-        assertThat(as("root").api("GET /jobs" + query, "")).containsOnlyOnce("yearly").contains(user);
+        assertThat(as("root").api("GET /jobs" + query, ""))
+                .containsOnlyOnce("yearly")
+                .contains(user);
     }
 
     /// A restore ends all sessions, and so removes their ephemeral znodes and locks.

@@ -107,7 +107,8 @@ public final class ConsumerGroupCoordinator {
 
     /// @param topicStore the topics of the namespace
     /// @param keepsWriteBuffers false to allocate a buffer for each batch of writes
-    ConsumerGroupCoordinator(String namespace, TopicStore topicStore, Shared shared, boolean keepsWriteBuffers) {
+    ConsumerGroupCoordinator(
+            String namespace, TopicStore topicStore, Shared shared, boolean keepsWriteBuffers) {
         int partitionCount = partitionsIn(namespace);
         Executors executors = shared.executors;
         PeerRpc rpc = shared.rpc;
@@ -137,7 +138,9 @@ public final class ConsumerGroupCoordinator {
         }
         CoordinatorStorageAdapter adapter = new CoordinatorStorageAdapter(partitions);
         this.coordinator =
-                CoordinatorAssembly.of(partitionCount, keepsWriteBuffers,
+                CoordinatorAssembly.of(
+                        partitionCount,
+                        keepsWriteBuffers,
                         new CoordinatorAssembly.Parts(
                                 time,
                                 timer,

@@ -23,7 +23,10 @@ public final class ConsumerGroupCoordinators implements AutoCloseable {
 
     /// The namespaces besides `default` whose write buffers fit into a sixteenth of the heap.
     private static final long MAX_BUFFERED_NAMESPACES =
-            Runtime.getRuntime().maxMemory() / 16 / ConsumerGroupCoordinator.NAMESPACE_PARTITIONS / CoordinatorAssembly.MAX_BUFFER_BYTES;
+            Runtime.getRuntime().maxMemory()
+                    / 16
+                    / ConsumerGroupCoordinator.NAMESPACE_PARTITIONS
+                    / CoordinatorAssembly.MAX_BUFFER_BYTES;
 
     private static final Duration TICK = Duration.ofMillis(20);
     private static final Duration IDLE_TICK = Duration.ofMillis(CoordinatorTimer.IDLE_POLL_MS);
@@ -102,7 +105,12 @@ public final class ConsumerGroupCoordinators implements AutoCloseable {
         ConsumerGroupCoordinator coordinator = byNamespace.get(namespace);
         if (coordinator == null) {
             coordinator =
-                    new ConsumerGroupCoordinator(namespace, topicStores.apply(namespace), shared, namespace.equals(NamespaceName.DEFAULT) || byNamespace.size() <= MAX_BUFFERED_NAMESPACES);
+                    new ConsumerGroupCoordinator(
+                            namespace,
+                            topicStores.apply(namespace),
+                            shared,
+                            namespace.equals(NamespaceName.DEFAULT)
+                                    || byNamespace.size() <= MAX_BUFFERED_NAMESPACES);
             coordinator.onTopicsChanged(topics.in(namespace));
             byNamespace.put(namespace, coordinator);
         }

@@ -97,7 +97,8 @@ record CoordinatorAssembly(
                         // it is syncing.
                         .withAppendLingerMs(OptionalInt.of(0))
                         .withExecutorService(parts.background)
-                        .withCachedBufferMaxBytesSupplier(() -> keepsWriteBuffers ? MAX_BUFFER_BYTES : 0)
+                        .withCachedBufferMaxBytesSupplier(
+                                () -> keepsWriteBuffers ? MAX_BUFFER_BYTES : 0)
                         .build();
         return new CoordinatorAssembly(
                 service(log, config, runtime, metrics, groups, parts), runtime, groups);

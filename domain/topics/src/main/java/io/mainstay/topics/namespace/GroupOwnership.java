@@ -1,7 +1,5 @@
 package io.mainstay.topics.namespace;
 
-import java.util.function.Supplier;
-import java.util.OptionalLong;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.GroupOwnerStore;
 import io.mainstay.topics.api.SettingsOutcome;
@@ -10,9 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /// Keeps users whose role cannot write out of other users' groups, in one namespace. Thread-safe.
 ///
@@ -88,12 +88,15 @@ public final class GroupOwnership {
                                                         current
                                                                 ? decide(
                                                                         group,
-                                                                        user, userCreatedMs, details.isInUse())
+                                                                        user,
+                                                                        userCreatedMs,
+                                                                        details.isInUse())
                                                                 : completed(UNAVAILABLE)))
                 .exceptionally(_ -> UNAVAILABLE);
     }
 
-    private CompletableFuture<GroupAdmission> decide(String group, String user, long userCreatedMs, boolean isInUse) {
+    private CompletableFuture<GroupAdmission> decide(
+            String group, String user, long userCreatedMs, boolean isInUse) {
         // Read first: the marks are complete once this is false.
         boolean awaitsMarks = legacy.isPending();
         if (user.equals(owner(group))) {

@@ -1,6 +1,5 @@
 package io.mainstay.topics.namespace;
 
-import io.mainstay.topics.api.TopicView;
 import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.AclStore;
 import io.mainstay.topics.api.GroupOwnerStore;
@@ -9,6 +8,7 @@ import io.mainstay.topics.api.NamespaceLimits;
 import io.mainstay.topics.api.ProducerTransactions;
 import io.mainstay.topics.api.ShareGroupDelivery;
 import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinators;
 

@@ -1,6 +1,5 @@
 package io.mainstay.topics.namespace;
 
-import java.util.OptionalLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.topics.api.ConsumerGroupAdmin;
@@ -15,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -26,7 +26,8 @@ class GroupOwnershipTest {
     private boolean upgraded;
     private boolean coordinatorIsDown;
     private final GroupOwnership ownership =
-            new GroupOwnership("default", new Owners(), new Groups(), () -> finalized, () -> upgraded);
+            new GroupOwnership(
+                    "default", new Owners(), new Groups(), () -> finalized, () -> upgraded);
 
     private GroupAdmission claim(String group, String user) {
         return ownership.claim(group, user, 100).join();

@@ -1,9 +1,8 @@
 package io.mainstay.transactions.api;
 
-import java.util.function.Predicate;
-import io.mainstay.messaging.api.TopicStreamGuard;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.messaging.api.ExchangeView;
+import io.mainstay.messaging.api.TopicStreamGuard;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.VhostView;
@@ -11,6 +10,7 @@ import io.mainstay.messaging.api.VhostView;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Predicate;
 
 /// A branch address that publishes a message: `queue://exchange/routing-key?vhost=name`, or
 /// `queue:///name` for a queue. Each part may be percent-encoded.
@@ -104,7 +104,9 @@ public record QueueAddress(String vhost, String exchange, String routingKey) {
         VhostView host = view.vhost(vhost);
         ExchangeView found = host == null ? null : host.exchange(exchange);
         return view.isPermitted(user, vhost, Operation.WRITE, permissionName())
-                && new TopicStreamGuard(view, canAccess).findForExchange(vhost, exchange, routingKey) == null
+                && new TopicStreamGuard(view, canAccess)
+                                .findForExchange(vhost, exchange, routingKey)
+                        == null
                 && ((found != null && found.routing() != ExchangeView.Routing.TOPIC)
                         || view.isTopicPermitted(
                                 user, vhost, exchange, Operation.WRITE, routingKey));

@@ -1,7 +1,5 @@
 package io.mainstay.head.amqp;
 
-import io.mainstay.messaging.api.TopologyChange;
-import io.mainstay.messaging.api.TopicStreamGuard;
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.AuditLog;
 import io.mainstay.access.api.Authorizer;
@@ -14,7 +12,9 @@ import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopicStreamGuard;
 import io.mainstay.messaging.api.Topology;
+import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TopologyView.Operation;
 
@@ -116,7 +116,8 @@ final class AmqpAuthorizer {
     void checkTopicStream(QueueView queue) throws AmqpException {
         String topic = queue.topic();
         if (topic != null) {
-            checkKafkaTopic(Operation.READ, new TopicStreamGuard.Topic(queue.topicNamespace(), topic));
+            checkKafkaTopic(
+                    Operation.READ, new TopicStreamGuard.Topic(queue.topicNamespace(), topic));
         }
     }
 

@@ -1,13 +1,11 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.access.api.UserInfo;
-import io.mainstay.access.api.Role;
 import io.mainstay.access.api.AccessControl;
-import java.util.function.Supplier;
-import java.util.OptionalLong;
 import io.mainstay.access.api.AuditLog;
 import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
+import io.mainstay.access.api.Role;
+import io.mainstay.access.api.UserInfo;
 import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.namespace.GroupAdmission;
 import io.mainstay.topics.namespace.GroupOwnership;
@@ -32,13 +30,16 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /// Decides whether a client may consume in a group, after its role and the ACLs have allowed the
 /// request. Applies [GroupOwnership] and [GroupQuota]. A request waits only when a group is new or
 /// changes its owner.
-record GroupGuard(String namespace, GroupOwnership ownership, GroupQuota quota, AccessControl access) {
+record GroupGuard(
+        String namespace, GroupOwnership ownership, GroupQuota quota, AccessControl access) {
 
     /// Wraps the handler of a request that changes a group's members or offsets.
     BiConsumer<KafkaCall, KafkaPermissions> wrap(BiConsumer<KafkaCall, KafkaPermissions> handler) {

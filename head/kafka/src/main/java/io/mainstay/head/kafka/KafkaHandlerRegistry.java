@@ -187,7 +187,10 @@ final class KafkaHandlerRegistry {
         handlers.put(ApiKeys.ALTER_PARTITION_REASSIGNMENTS, placementCalls::alterReassignments);
         GroupGuard guard =
                 new GroupGuard(
-                        namespace.name(), namespace.groupOwnership(), namespace.groupQuota(), access);
+                        namespace.name(),
+                        namespace.groupOwnership(),
+                        namespace.groupQuota(),
+                        access);
         for (ApiKeys key : GROUP_MEMBER_KEYS) {
             permissionAwareHandlers.put(
                     key, guard.wrap(Check.present(find(key), "No handler for %s", key)));

@@ -1,7 +1,5 @@
 package io.mainstay.head.rabbitmq;
 
-import io.mainstay.messaging.api.TopologyChange;
-import io.mainstay.messaging.api.TopicStreamGuard;
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.AuditLog;
 import io.mainstay.access.api.Authorizer;
@@ -11,6 +9,8 @@ import io.mainstay.access.api.ResourceType;
 import io.mainstay.access.api.Role;
 import io.mainstay.access.api.UserTags;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopicStreamGuard;
+import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TopologyView.Operation;
 

@@ -69,7 +69,8 @@ final class PublishMessageCall {
         }
         List<QueueView> targets = route(request.vhost(), exchange, message);
         for (QueueView target : targets) {
-            request.caller().checkPublishTarget(request.services().messaging().topology().view(), target);
+            request.caller()
+                    .checkPublishTarget(request.services().messaging().topology().view(), target);
         }
         request.services()
                 .messaging()

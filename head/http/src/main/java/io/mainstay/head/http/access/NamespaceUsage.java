@@ -1,6 +1,5 @@
 package io.mainstay.head.http.access;
 
-import io.mainstay.transactions.api.GlobalTransactionCoordinator.Position;
 import io.mainstay.access.api.Quota;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.coordination.api.CoordinationTrees;
@@ -13,6 +12,7 @@ import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.namespace.TopicNamespace;
 import io.mainstay.topics.namespace.TopicNamespaces;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator.Position;
 
 import java.util.List;
 import java.util.Map;

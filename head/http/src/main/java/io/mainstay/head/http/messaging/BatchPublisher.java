@@ -60,7 +60,8 @@ final class BatchPublisher {
                     if (!all.stream()
                             .allMatch(
                                     item ->
-                                            VhostPermissionGuard.authorizeTargets(request, messaging, item.targets))) {
+                                            VhostPermissionGuard.authorizeTargets(
+                                                    request, messaging, item.targets))) {
                         return;
                     }
                     new BatchPublisher(

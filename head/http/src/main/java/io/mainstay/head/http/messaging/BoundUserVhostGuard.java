@@ -1,9 +1,9 @@
 package io.mainstay.head.http.messaging;
 
-import io.mainstay.messaging.api.TopicStreamGuard;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.TopicStreamGuard;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TopologyView.Operation;

@@ -177,7 +177,8 @@ final class MessageCalls {
                                             request, vhost, to);
                     if (source != null
                             && target != null
-                            && VhostPermissionGuard.authorizeTargets(request, messaging, List.of(target))) {
+                            && VhostPermissionGuard.authorizeTargets(
+                                    request, messaging, List.of(target))) {
                         MessageMover.start(
                                 request,
                                 MessagingCallSupport.openSession(request, messaging),

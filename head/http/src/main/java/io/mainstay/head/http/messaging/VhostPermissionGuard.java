@@ -1,7 +1,5 @@
 package io.mainstay.head.http.messaging;
 
-import org.jspecify.annotations.Nullable;
-import io.mainstay.messaging.api.TopicStreamGuard;
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.ResourceType;
@@ -9,9 +7,12 @@ import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopicStreamGuard;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.VhostView;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.Collection;
 import java.util.List;

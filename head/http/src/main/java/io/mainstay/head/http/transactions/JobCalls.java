@@ -1,7 +1,7 @@
 package io.mainstay.head.http.transactions;
 
-import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Action;
+import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.ResourceType;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
