@@ -254,9 +254,11 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
         }
     }
 
+    /// The next request also waits until the client has read the earlier responses. Those that the
+    /// gateway creates itself have no other backpressure.
     @Override
     public boolean isPaused() {
-        return exchange != null && requestDone;
+        return requestDone && (exchange != null || !isWritable());
     }
 
     @Override
@@ -398,6 +400,9 @@ final class Http1ClientConnection extends ChannelInboundHandlerAdapter
         ProxyExchange current = exchange;
         if (current != null) {
             current.onClientWritabilityChanged(from.channel().isWritable());
+        } else if (isWritable() && !reading && !buffered.isEmpty()) {
+            parseBuffered();
+            channelReadComplete(from);
         }
     }
 
