@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import io.mainstay.platform.sim.Fuzzer;
 import java.util.Set;
 
 class ConfigLoaderTest {
@@ -249,5 +250,19 @@ class ConfigLoaderTest {
             assertThat(variables.add(setting.environmentName())).as(setting.key()).isTrue();
             assertThat(setting.description()).as(setting.key()).endsWith(".");
         }
+    }
+
+    @Test
+    void aFuzzedFileLoadsOrIsRejected() throws Exception {
+        Fuzzer.ofText("""
+                bind: &host 127.0.0.1
+                journal: {segment-bytes: 16MiB}
+                backup.hours: [2, 14]
+                kafka.listeners: ['PLAINTEXT://:19092']
+                outbound.allowed-targets: [*host, "[fd00::/8]:443"]
+                """)
+                .rejectingWith(ConfigException.class)
+                .allocating(16 << 20)
+                .run(200, input -> ConfigLoader.load(Files.write(directory.resolve("mainstay.yaml"), input), Map.of(), Map.of()));
     }
 }

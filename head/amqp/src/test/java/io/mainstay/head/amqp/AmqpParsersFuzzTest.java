@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+
 import java.util.List;
 
 class AmqpParsersFuzzTest {
@@ -36,5 +37,13 @@ class AmqpParsersFuzzTest {
         Fuzzer.of(FieldTableCodec.encode(table))
                 .rejectingWith(FieldTableException.class)
                 .run(3_000, input -> FieldTableCodec.decode(ByteBuffer.wrap(input)));
+    }
+
+    @Test
+    void saslResponses() throws Exception {
+        Fuzzer.ofText("\0ann\0secret", "\5LOGINS\0\0\0\1a\10PASSWORDS\0\0\0\1b").run(1_000, input -> {
+AmqpSaslParser.parsePlain(input);
+AmqpSaslParser.parseAmqplain(input);
+});
     }
 }

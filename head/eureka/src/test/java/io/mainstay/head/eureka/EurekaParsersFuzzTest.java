@@ -2,6 +2,7 @@ package io.mainstay.head.eureka;
 
 import io.mainstay.platform.sim.Fuzzer;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import org.junit.jupiter.api.Test;
 
 class EurekaParsersFuzzTest {
@@ -59,5 +60,10 @@ class EurekaParsersFuzzTest {
                         "{\"responseList\":[{\"statusCode\":409,\"responseEntity\":%s}]}"
                                 .formatted(INSTANCE))
                 .run(500, EurekaPeerCodec::parseResults);
+    }
+
+    @Test
+    void paths() throws Exception {
+        Fuzzer.ofText("/ns/team-a/eureka/v2/apps/SHOP/host%3A80/status").rejectingWith(InvalidEurekaInputException.class).run(1_000, input -> EurekaPath.parse(new String(input, UTF_8), "default"));
     }
 }

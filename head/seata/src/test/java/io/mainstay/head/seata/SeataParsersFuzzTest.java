@@ -8,6 +8,7 @@ import io.netty.buffer.Unpooled;
 import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.charset.StandardCharsets;
 
 class SeataParsersFuzzTest {
@@ -93,5 +94,10 @@ class SeataParsersFuzzTest {
                 .run(
                         2_000,
                         input -> LockKeyParser.parse(new String(input, StandardCharsets.UTF_8)));
+    }
+
+    @Test
+    void addresses() throws Exception {
+        Fuzzer.ofText("10.0.0.1:8091", "[fd00::1]:8091").run(1_000, input -> SeataAddress.parse(new String(input, UTF_8)));
     }
 }

@@ -39,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 import javax.crypto.Mac;
+import io.mainstay.platform.sim.Fuzzer;
 import javax.crypto.spec.SecretKeySpec;
 
 /// Tokens are signed with the JDK alone. Downloads are faked, and run only when the test says so.
@@ -285,5 +286,16 @@ class JwksCacheTest {
         assertThat(downloads).containsExactly(discovery + " true", URL + " false");
         assertThat(cache.verify(rs256("k", CLAIMS), "issuer:https://login.test/", SHOP, NOW_MS))
                 .isInstanceOf(Verified.class);
+    }
+
+    @Test
+    void fuzzedTokensGetAResultAndFuzzedHeadersNeverPass() throws Exception {
+        publish(rsaKey(RSA, "one"));
+        String token = rs256("one", "{\"exp\":1}");
+        String rest = token.substring(token.indexOf('.'));
+
+        Fuzzer.ofText(token).run(500, input -> verify(new String(input, UTF_8)));
+        Fuzzer.ofText("{\"alg\":\"RS256\",\"kid\":\"one\",\"x5c\":[],\"jwk\":{\"kty\":\"EC\"}}")
+                .run(500, header -> assertThat(verify(base64(header) + rest)).isNotInstanceOf(JwtResult.Verified.class));
     }
 }
