@@ -551,4 +551,13 @@ class LoginWithoutPasswordTest {
             }
         }
     }
+
+    @Test
+    void aWrongCurrentPasswordCountsAsAFailedLogin() throws Exception {
+        long before = failures("http");
+
+        node.api(SHOP, "PUT /users/shop/password", "{'current':'mistyped'}", 403);
+
+        assertThat(failures("http")).isEqualTo(before + 1);
+    }
 }

@@ -8,10 +8,13 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.Delivery;
 
+import io.mainstay.it.InProcessCli;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.ReservedPorts;
 
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopic;
 import org.apache.kafka.common.protocol.Errors;
@@ -26,10 +29,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,8 +44,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /// Clients that would make a node with a heap of 256 MiB hold more than that. The node stays up and
 /// never blocks AMQP publishers.
@@ -49,6 +57,7 @@ class ClientMemoryTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final int MIB = 1 << 20;
+    private static final int GATEWAY_PORT = ReservedPorts.reserve();
 
     @TempDir static Path directory;
 
@@ -59,7 +68,7 @@ class ClientMemoryTest {
 
     @BeforeAll
     static void start() throws Exception {
-        node = NodeProcess.start(directory);
+        node = NodeProcess.start(directory, "gateway.port=" + GATEWAY_PORT);
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHost("127.0.0.1");
         factory.setPort(node.amqpPort());
@@ -218,5 +227,67 @@ class ClientMemoryTest {
                             }
                         })
                 .isInstanceOf(IOException.class);
+    }
+
+    @Test
+    void kafkaLongPollsWithManyElementsAreLimitedAcrossConnections() throws Exception {
+        LargeRecordsTest.create(node, "idle", Map.of());
+        FetchRequestData.FetchTopic topic =
+                new FetchRequestData.FetchTopic()
+                        .setTopic("idle")
+                        .setPartitions(List.of(new FetchRequestData.FetchPartition()));
+        FetchRequestData request =
+                new FetchRequestData()
+                        .setMaxWaitMs(60_000)
+                        .setMinBytes(1)
+                        .setTopics(List.of(topic))
+                        .setForgottenTopicsData(
+                                Collections.nCopies(
+                                        95_000,
+                                        new FetchRequestData.ForgottenTopic().setTopic("x")));
+        List<RawKafkaClient> clients = new ArrayList<>();
+        try {
+            for (int i = 0; i < 40; i++) {
+                clients.add(new RawKafkaClient(node));
+                clients.getLast().send(request, (short) 12);
+            }
+            Conditions.await(
+                    "a client is closed",
+                    TIMEOUT,
+                    () -> node.process().log().contains("pending requests of all clients"));
+        } finally {
+            for (RawKafkaClient client : clients) {
+                client.close();
+            }
+        }
+    }
+
+    /// The gateway creates these responses itself, so no upstream connection applies backpressure.
+    @Test
+    void aGatewayClientThatReadsLateIsThrottledAndGetsEveryResponse() throws Exception {
+        new InProcessCli(Map.of("MAINSTAY_SERVER", node.httpUrl()))
+                .run("route", "create", "a", "lb://a", "--when", "Path=/a");
+        Socket socket =
+                Conditions.awaitValue("the gateway's port", TIMEOUT, () -> connect(GATEWAY_PORT));
+        int requests = 1_000_000;
+        String get = "GET /none HTTP/1.1\r\nHost: a\r\n";
+        byte[] all =
+                ((get + "\r\n").repeat(requests - 1) + get + "Connection: close\r\n\r\n")
+                        .getBytes(StandardCharsets.US_ASCII);
+        FutureTask<Void> writer =
+                new FutureTask<>(
+                        () -> {
+                            socket.getOutputStream().write(all);
+                            return null;
+                        });
+        Thread.startVirtualThread(writer);
+
+        assertThatThrownBy(() -> writer.get(15, TimeUnit.SECONDS))
+                .isInstanceOf(TimeoutException.class);
+        BufferedReader responses =
+                new BufferedReader(
+                        new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
+        assertThat(responses.lines().filter(line -> line.contains("HTTP/1.1 404")).count())
+                .isEqualTo(requests);
     }
 }

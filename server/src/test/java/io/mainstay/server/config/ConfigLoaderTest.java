@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 
 import io.mainstay.common.setting.Setting;
+import io.mainstay.platform.sim.Fuzzer;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +21,6 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import io.mainstay.platform.sim.Fuzzer;
 import java.util.Set;
 
 class ConfigLoaderTest {
@@ -254,7 +254,8 @@ class ConfigLoaderTest {
 
     @Test
     void aFuzzedFileLoadsOrIsRejected() throws Exception {
-        Fuzzer.ofText("""
+        Fuzzer.ofText(
+                        """
                 bind: &host 127.0.0.1
                 journal: {segment-bytes: 16MiB}
                 backup.hours: [2, 14]
@@ -263,6 +264,12 @@ class ConfigLoaderTest {
                 """)
                 .rejectingWith(ConfigException.class)
                 .allocating(16 << 20)
-                .run(200, input -> ConfigLoader.load(Files.write(directory.resolve("mainstay.yaml"), input), Map.of(), Map.of()));
+                .run(
+                        200,
+                        input ->
+                                ConfigLoader.load(
+                                        Files.write(directory.resolve("mainstay.yaml"), input),
+                                        Map.of(),
+                                        Map.of()));
     }
 }

@@ -9,7 +9,6 @@ import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-
 import java.util.List;
 
 class AmqpParsersFuzzTest {
@@ -41,9 +40,12 @@ class AmqpParsersFuzzTest {
 
     @Test
     void saslResponses() throws Exception {
-        Fuzzer.ofText("\0ann\0secret", "\5LOGINS\0\0\0\1a\10PASSWORDS\0\0\0\1b").run(1_000, input -> {
-AmqpSaslParser.parsePlain(input);
-AmqpSaslParser.parseAmqplain(input);
-});
+        Fuzzer.ofText("\0ann\0secret", "\5LOGINS\0\0\0\1a\10PASSWORDS\0\0\0\1b")
+                .run(
+                        1_000,
+                        input -> {
+                            AmqpSaslParser.parsePlain(input);
+                            AmqpSaslParser.parseAmqplain(input);
+                        });
     }
 }

@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 import javax.net.ssl.SSLSession;
 import javax.security.auth.x500.X500Principal;
@@ -24,6 +27,10 @@ import javax.security.auth.x500.X500Principal;
 ///
 /// Immutable. Callbacks run once, on any thread, perhaps before the method returns.
 public final class ClientLogin {
+
+    /// The format of the passwords that the node generates. Their 144 bits cannot be guessed, so
+    /// they do not wait for a token, which a guesser at the same address could keep taking.
+    private static final Pattern GENERATED_PASSWORD = Pattern.compile("[\\w-]{24}");
 
     private final Authenticator authenticator;
     private final LoginPolicy policy;
@@ -52,31 +59,56 @@ public final class ClientLogin {
     /// Verifies credentials, and treats invalid ones as a failed login. The result is never
     /// [AuthResult.NeedsFullCheck].
     public void authenticate(AuthCredentials credentials, Consumer<AuthResult> done) {
-        verify(credentials, countingFailure(done));
+        authenticate(credentials, () -> {}, done);
+    }
+
+    /// @param onHashMismatch runs if hashing finds the password wrong. The cost of hashing bounds
+    ///     its rate, so it may log
+    public void authenticate(
+            AuthCredentials credentials, Runnable onHashMismatch, Consumer<AuthResult> done) {
+        verify(credentials, onHashMismatch, countingFailure(done));
     }
 
     /// Like [#authenticate], for credentials that may be meant for something other than a login.
     /// Guesses are throttled, but no failure is counted.
     public void verify(AuthCredentials credentials, Consumer<AuthResult> done) {
+        verify(credentials, () -> {}, done);
+    }
+
+    private void verify(
+            AuthCredentials credentials, Runnable onHashMismatch, Consumer<AuthResult> done) {
         LoginThrottle throttle = policy.throttle();
         InetAddress address = address();
         if (throttle == null
                 || address == null
                 || !(credentials instanceof AuthCredentials.Basic(String user, String password))) {
             // Only passwords can be guessed.
-            check(credentials, full -> authenticator.check(credentials, full), done);
-        } else if (throttle.hasToken(address, user)
+            check(credentials, full -> hash(credentials, onHashMismatch, full), done);
+            return;
+        }
+        if (throttle.hasToken(address, user)
                 && authenticator.checkFast(credentials) instanceof AuthResult.Granted granted) {
             done.accept(granted);
+            return;
+        }
+        long fingerprint = LoginThrottle.fingerprint(user, password);
+        Verification hashing =
+                full ->
+                        throttle.hash(
+                                address, hashed -> hash(credentials, onHashMismatch, hashed), full);
+        Verification shared =
+                full ->
+                        throttle.deduplicator()
+                                .check(
+                                        new PasswordCheckDeduplicator.Key(
+                                                fingerprint, authenticator.revision()),
+                                        hashing,
+                                        full);
+        Verification attempt = result -> check(credentials, shared, result);
+        if (GENERATED_PASSWORD.matcher(password).matches()) {
+            throttle.retryWhileUnavailable(attempt, done);
         } else {
-            Verification hashing =
-                    full ->
-                            throttle.hash(
-                                    address,
-                                    hashed -> authenticator.check(credentials, hashed),
-                                    full);
-            throttle.guess(
-                    address, user, password, result -> check(credentials, hashing, result), done);
+            throttle.guess(address, user, fingerprint, Runnable::run, attempt, done);
         }
     }
 
@@ -90,17 +122,31 @@ public final class ClientLogin {
         }
     }
 
+    private void hash(AuthCredentials credentials, Runnable onMismatch, Consumer<AuthResult> done) {
+        authenticator.check(
+                credentials,
+                result -> {
+                    if (result instanceof AuthResult.Denied) {
+                        onMismatch.run();
+                    }
+                    done.accept(result);
+                });
+    }
+
     /// Like [#authenticate], for the step of a challenge-response mechanism that proves the
-    /// password.
+    /// password. Call it on `loop`.
     ///
-    /// @param verification may be started on any thread
-    public void authenticate(String user, Verification verification, Consumer<AuthResult> done) {
+    /// @param proof runs on `loop`, in the task that takes and refunds its token. Valid clients that
+    ///     connect together therefore do not throttle each other
+    public void authenticate(
+            String user, Executor loop, Supplier<AuthResult> proof, Consumer<AuthResult> done) {
         LoginThrottle throttle = policy.throttle();
         InetAddress address = address();
+        Verification verification = result -> result.accept(proof.get());
         if (throttle == null || address == null) {
             verification.run(countingFailure(done));
         } else {
-            throttle.guess(address, user, null, verification, countingFailure(done));
+            throttle.guess(address, user, null, loop, verification, countingFailure(done));
         }
     }
 

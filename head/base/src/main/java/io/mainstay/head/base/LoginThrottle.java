@@ -12,6 +12,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -33,7 +34,7 @@ public final class LoginThrottle {
     static final int BURST = 10;
     static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /// Number of intervals that an attempt waits for a token. Below the login timeouts of clients.
+    /// Number of intervals that an attempt waits for its check. Below the login timeouts of clients.
     static final int MAX_WAITS = 5;
 
     /// Max buckets of each kind. The least recently used one is evicted.
@@ -92,6 +93,7 @@ public final class LoginThrottle {
 
     private final Clock clock;
     private final Scheduler scheduler;
+    private final PasswordCheckDeduplicator deduplicator;
     private final AtomicInteger delayed = new AtomicInteger();
 
     // In access order. These maps and their buckets are guarded by this object.
@@ -102,6 +104,7 @@ public final class LoginThrottle {
     LoginThrottle(Clock clock, Scheduler scheduler) {
         this.clock = clock;
         this.scheduler = scheduler;
+        this.deduplicator = new PasswordCheckDeduplicator(clock);
     }
 
     public LoginThrottle(Clock clock) {
@@ -121,25 +124,26 @@ public final class LoginThrottle {
     /// Runs `verification` once the address may guess the user's password. The result is
     /// [AuthResult.Unavailable] if that takes too long.
     ///
-    /// @param password `null` if the mechanism does not reveal it
+    /// @param fingerprint see [#fingerprint]; `null` if the mechanism does not reveal the password
+    /// @param retries runs the attempt after each wait
     void guess(
             InetAddress address,
             String user,
-            @Nullable String password,
+            @Nullable Long fingerprint,
+            Executor retries,
             Verification verification,
             Consumer<AuthResult> done) {
-        guess(
-                new Target(address, user.hashCode()),
-                password == null ? null : fingerprint(user, password),
+        Target target = new Target(address, user.hashCode());
+        retryWhileUnavailable(
                 MAX_WAITS,
-                verification,
+                retries,
+                result -> guess(target, fingerprint, verification, result),
                 done);
     }
 
     private void guess(
             Target target,
             @Nullable Long fingerprint,
-            int waitsLeft,
             Verification verification,
             Consumer<AuthResult> done) {
         if (isRepeated(target, fingerprint)) {
@@ -152,10 +156,34 @@ public final class LoginThrottle {
                         }
                         done.accept(result);
                     });
-        } else if (waitsLeft == 0
-                || !tryDelay(() -> guess(target, fingerprint, waitsLeft - 1, verification, done))) {
+        } else {
             done.accept(new AuthResult.Unavailable());
         }
+    }
+
+    /// Repeats an attempt once a second while its result is [AuthResult.Unavailable]. Many clients
+    /// take any failed login for a wrong password, and give up.
+    void retryWhileUnavailable(Verification attempt, Consumer<AuthResult> done) {
+        retryWhileUnavailable(MAX_WAITS, Runnable::run, attempt, done);
+    }
+
+    private void retryWhileUnavailable(
+            int waitsLeft, Executor retries, Verification attempt, Consumer<AuthResult> done) {
+        Runnable retry = () -> retryWhileUnavailable(waitsLeft - 1, retries, attempt, done);
+        attempt.run(
+                result -> {
+                    boolean isRetried =
+                            result instanceof AuthResult.Unavailable
+                                    && waitsLeft > 0
+                                    && tryDelay(() -> retries.execute(retry));
+                    if (!isRetried) {
+                        done.accept(result);
+                    }
+                });
+    }
+
+    PasswordCheckDeduplicator deduplicator() {
+        return deduplicator;
     }
 
     private synchronized boolean isRepeated(Target target, @Nullable Long fingerprint) {
@@ -187,7 +215,8 @@ public final class LoginThrottle {
     }
 
     /// Runs a verification that hashes a password. An address that keeps failing must not fill the
-    /// queue of the hashing threads, which all clients share.
+    /// queue of the hashing threads, which all clients share, so it may get
+    /// [AuthResult.Unavailable] instead.
     void hash(InetAddress address, Verification verification, Consumer<AuthResult> done) {
         Bucket bucket;
         boolean isAdmitted = true;
@@ -202,7 +231,7 @@ public final class LoginThrottle {
             }
         }
         if (!isAdmitted) {
-            delay(() -> done.accept(new AuthResult.Unavailable()));
+            done.accept(new AuthResult.Unavailable());
             return;
         }
         verification.run(
@@ -222,15 +251,7 @@ public final class LoginThrottle {
         synchronized (this) {
             hasToken = bucket(failures, address).tryTake(clock.nanoTime());
         }
-        if (hasToken) {
-            respond.run();
-        } else {
-            delay(respond);
-        }
-    }
-
-    private void delay(Runnable respond) {
-        if (!tryDelay(respond)) {
+        if (hasToken || !tryDelay(respond)) {
             respond.run();
         }
     }
@@ -262,7 +283,7 @@ public final class LoginThrottle {
     }
 
     /// Uses a cryptographic hash, because a collision would be a free guess.
-    private static long fingerprint(String user, String password) {
+    static long fingerprint(String user, String password) {
         try {
             byte[] pair = (user.length() + ":" + user + password).getBytes(StandardCharsets.UTF_8);
             return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(pair)).getLong();

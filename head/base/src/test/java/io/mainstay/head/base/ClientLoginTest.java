@@ -24,6 +24,7 @@ class ClientLoginTest {
     private static final String GUESSER = "203.0.113.7";
     private static final String ELSEWHERE = "203.0.113.8";
     private static final String RIGHT = "right";
+    private static final String GENERATED = "q3-Zk_8xT1mVb0LwR7yHc2Ne";
     private static final AuthResult DENIED = new AuthResult.Denied();
     private static final AuthResult UNAVAILABLE = new AuthResult.Unavailable();
 
@@ -39,6 +40,12 @@ class ClientLoginTest {
         private boolean isCached = true;
         private boolean holdsHashes;
         private int hashes;
+        private long revision;
+
+        @Override
+        public long revision() {
+            return revision;
+        }
 
         @Override
         public boolean isRequired() {
@@ -69,7 +76,7 @@ class ClientLoginTest {
 
         private static AuthResult verdict(AuthCredentials credentials) {
             return credentials instanceof AuthCredentials.Basic(String user, String password)
-                            && password.equals(RIGHT)
+                            && (password.equals(RIGHT) || password.equals(GENERATED))
                     ? granted(user)
                     : DENIED;
         }
@@ -177,5 +184,62 @@ class ClientLoginTest {
         assertThat(throttle.bucketCount()).isEqualTo(2 * LoginThrottle.MAX_BUCKETS);
         assertThat(timers).hasSize(LoginThrottle.MAX_DELAYED);
         assertThat(logIn(ELSEWHERE, "ann", RIGHT)).isCompletedWithValue(granted("ann"));
+    }
+
+    @Test
+    void anOutdatedPasswordIsHashedOnceUntilTheUsersChange() {
+        users.holdsHashes = true;
+        for (int i = 0; i < 100; i++) {
+            var _ = logIn(GUESSER, "ann", "outdated");
+        }
+        users.hashing.forEach(Runnable::run);
+        var _ = logIn(GUESSER, "ann", "outdated");
+        assertThat(users.hashes).isEqualTo(1);
+        assertThat(policy.failures().sum()).isEqualTo(101);
+
+        users.revision++;
+        var _ = logIn(GUESSER, "ann", "outdated");
+        assertThat(users.hashes).isEqualTo(2);
+    }
+
+    @Test
+    void aValidClientAtAFailingAddressWaitsForItsShareOfTheHashing() {
+        guess(LoginThrottle.BURST);
+        users.isCached = false;
+        users.holdsHashes = true;
+        for (int i = 0; i < LoginThrottle.MAX_HASHES; i++) {
+            var _ = logIn(GUESSER, "user " + i, "guess");
+        }
+        CompletableFuture<AuthResult> valid = logIn(GUESSER, "bob", RIGHT);
+
+        users.holdsHashes = false;
+        users.hashing.forEach(Runnable::run);
+        passSeconds(1);
+
+        assertThat(valid).isCompletedWithValue(granted("bob"));
+    }
+
+    @Test
+    void aGuesserAtTheSameAddressDoesNotDelayAGeneratedPassword() {
+        guess(100);
+
+        assertThat(logIn(GUESSER, "ann", GENERATED)).isCompletedWithValue(granted("ann"));
+    }
+
+    @Test
+    void waitingProofsOfValidClientsAllPassOnceThereIsAToken() {
+        guess(LoginThrottle.BURST);
+        List<Runnable> loop = new ArrayList<>();
+        List<AuthResult> results = new ArrayList<>();
+        InetSocketAddress remote = new InetSocketAddress(InetAddress.ofLiteral(GUESSER), 40_000);
+        for (int i = 0; i < 100; i++) {
+            new ClientLogin(users, remote, null)
+                    .authenticate("ann", loop::add, () -> granted("ann"), results::add);
+        }
+
+        passSeconds(1);
+        loop.forEach(Runnable::run);
+
+        assertThat(results).hasSize(100).containsOnly(granted("ann"));
     }
 }

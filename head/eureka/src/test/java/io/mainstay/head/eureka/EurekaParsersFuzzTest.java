@@ -1,8 +1,9 @@
 package io.mainstay.head.eureka;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mainstay.platform.sim.Fuzzer;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import org.junit.jupiter.api.Test;
 
 class EurekaParsersFuzzTest {
@@ -64,6 +65,8 @@ class EurekaParsersFuzzTest {
 
     @Test
     void paths() throws Exception {
-        Fuzzer.ofText("/ns/team-a/eureka/v2/apps/SHOP/host%3A80/status").rejectingWith(InvalidEurekaInputException.class).run(1_000, input -> EurekaPath.parse(new String(input, UTF_8), "default"));
+        Fuzzer.ofText("/ns/team-a/eureka/v2/apps/SHOP/host%3A80/status")
+                .rejectingWith(InvalidEurekaInputException.class)
+                .run(1_000, input -> EurekaPath.parse(new String(input, UTF_8), "default"));
     }
 }

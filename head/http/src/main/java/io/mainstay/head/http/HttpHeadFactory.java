@@ -7,6 +7,7 @@ import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
 import io.mainstay.console.ConsolePage;
+import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
@@ -75,14 +76,19 @@ public final class HttpHeadFactory implements HeadFactory {
                     PUBLIC_URL
                             + " is set, so other machines can reach the console, but no users exist yet. Run 'mainstay user init' once with the same --data, --config and -X options to create the user admin and print its password, then start the node again.");
         }
+        Authenticator authenticator = context.authenticator(ClientProtocol.HTTP);
         AdminContext admin =
                 new AdminContext(
-                        services, context.platform().clock(), context.loopback(), publicUrl);
+                        services,
+                        context.platform().clock(),
+                        context.loopback(),
+                        publicUrl,
+                        authenticator.policy());
         return HttpHead.start(
                 WebServerConfig.of(context, PORT),
                 admin,
                 ConsoleFiles.load(ConsolePage.ROOT),
-                context.authenticator(ClientProtocol.HTTP),
+                authenticator,
                 services.get(Vertx.class));
     }
 }

@@ -7,6 +7,7 @@ import io.mainstay.common.NodeServices;
 import io.mainstay.head.base.AccessAuthenticator;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.BrokerDefinitions;
+import io.mainstay.head.base.LoginPolicy;
 import io.mainstay.head.base.NodeBackup;
 import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.http.router.AdminContext;
@@ -174,7 +175,8 @@ public final class AdminFixture implements AutoCloseable {
         services.register(NodeStatus.class, new StubNodeStatus());
         services.register(PublishAlarm.class, new SettableAlarm());
         services.register(NodeBackup.class, (to, ended) -> backup.write(to, ended));
-        context = new AdminContext(services, platform.clock(), loopback, publicUrl);
+        context =
+                new AdminContext(services, platform.clock(), loopback, publicUrl, LoginPolicy.NONE);
         head =
                 HttpHead.start(
                         WebServerConfig.plain("http", "127.0.0.1", 0),

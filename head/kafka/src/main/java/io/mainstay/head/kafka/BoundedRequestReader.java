@@ -3,9 +3,16 @@ package io.mainstay.head.kafka;
 import io.mainstay.common.QualifiedName;
 
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeTransactionsRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -15,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.List;
 
 /// Gives Kafka's parsers the bytes of one request, and stops them before they fill the heap.
@@ -27,8 +35,17 @@ final class BoundedRequestReader extends ByteBufferAccessor {
     /// The heap for each allowed element. A 256 MiB heap allows about 100,000.
     private static final int HEAP_BYTES_PER_ELEMENT = 2_560;
 
+    /// The heap that an element takes while its request is pending, with the handler's state.
+    private static final int PARSED_BYTES_PER_ELEMENT = 256;
+
+    /// Kafka's parser would copy tagged fields of any size. A client id has at most 32 KiB.
+    private static final int MAX_HEADER_BYTES = 33 << 10;
+
     /// The fraction (1/n) of the heap for the strings and byte arrays of a request.
     private static final int COPY_HEAP_DIVISOR = 16;
+
+    /// Max repeated names in a request whose response has all the members or offsets of each name.
+    private static final int MAX_REPEATS = 16;
 
     /// The weight of an element whose response has all the settings of a topic.
     private static final int ELEMENTS_PER_CONFIG_RESOURCE = 20;
@@ -46,6 +63,15 @@ final class BoundedRequestReader extends ByteBufferAccessor {
         this.maxCopiedBytes = heapBytes / COPY_HEAP_DIVISOR;
     }
 
+    /// Parses the header of a request, and advances `request` to the body.
+    static RequestHeader parseHeader(ByteBuffer request) {
+        int end = request.limit();
+        request.limit(request.position() + Math.min(request.remaining(), MAX_HEADER_BYTES));
+        RequestHeader header = RequestHeader.parse(request);
+        request.limit(end);
+        return header;
+    }
+
     /// Parses the body of a request.
     ///
     /// @throws IOException if it is malformed or exceeds a limit
@@ -56,6 +82,7 @@ final class BoundedRequestReader extends ByteBufferAccessor {
             return context.parseRequest(buffer()).request;
         }
         try {
+            addElements(header.data().unknownTaggedFields().size());
             AbstractRequest request =
                     AbstractRequest.parseRequest(header.apiKey(), header.apiVersion(), this)
                             .request;
@@ -64,6 +91,7 @@ final class BoundedRequestReader extends ByteBufferAccessor {
             } else if (request.data() instanceof CreateTopicsRequestData create) {
                 addElements((long) create.topics().size() * ELEMENTS_PER_CONFIG_RESOURCE);
             }
+            checkRepeats(describedNames(request.data()));
             return request;
         } catch (RuntimeException e) {
             // Kafka's parsers throw arbitrary exceptions for malformed requests.
@@ -75,6 +103,34 @@ final class BoundedRequestReader extends ByteBufferAccessor {
                                     e.getMessage() == null ? e : e.getMessage()),
                     e);
         }
+    }
+
+    /// Returns the groups or transactions whose whole state the response contains.
+    private static List<String> describedNames(ApiMessage request) {
+        return switch (request) {
+            case DescribeGroupsRequestData describe -> describe.groups();
+            case ConsumerGroupDescribeRequestData describe -> describe.groupIds();
+            case ShareGroupDescribeRequestData describe -> describe.groupIds();
+            case DescribeTransactionsRequestData describe -> describe.transactionalIds();
+            case OffsetFetchRequestData fetch ->
+                    fetch.groups().stream().map(group -> group.groupId()).toList();
+            case DescribeShareGroupOffsetsRequestData describe ->
+                    describe.groups().stream().map(group -> group.groupId()).toList();
+            default -> List.of();
+        };
+    }
+
+    private static void checkRepeats(List<String> names) {
+        if (names.size() > MAX_REPEATS
+                && names.size() - new HashSet<>(names).size() > MAX_REPEATS) {
+            throw new InvalidRequestException(
+                    "it repeats more than %d names".formatted(MAX_REPEATS));
+        }
+    }
+
+    /// Estimates the heap that the parsed request takes.
+    long parsedBytes() {
+        return elements * PARSED_BYTES_PER_ELEMENT + copiedBytes;
     }
 
     /// Whether any string, and so possibly a name, is [reserved][QualifiedName#isReserved].

@@ -71,6 +71,9 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
     /// Time that a socket stays open for responses after the client's input has ended.
     private static final long HALF_CLOSED_SECONDS = 30;
 
+    private static final String LOGIN_BUSY =
+            "too many pending password checks or failed logins from its address";
+
     private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
     /// Requests that may wait for a long time, and are useless without their response.
@@ -86,6 +89,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
     private final KafkaRoleAuthorizer roleAuthorizer;
     private final QuotaThrottle throttle;
     private final ProduceAdmission admission;
+    private final ParsedRequestMemory.Account parsedMemory;
     private final KafkaListenerConfig listener;
     private final ListenerName listenerName;
     private @Nullable KafkaRequestDecoder decoder;
@@ -152,6 +156,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         this.roleAuthorizer = new KafkaRoleAuthorizer(authenticator);
         this.throttle = new QuotaThrottle(dispatcher.meter());
         this.admission = new ProduceAdmission(dispatcher.produceMemory());
+        this.parsedMemory = dispatcher.parsedMemory().newAccount();
         this.listener = listener;
         this.listenerName = new ListenerName(listener.name());
     }
@@ -319,7 +324,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
             sasl.onRawToken(context, bytes, caller());
             return;
         }
-        RequestHeader header = RequestHeader.parse(bytes);
+        RequestHeader header = BoundedRequestReader.parseHeader(bytes);
         ApiKeys key = header.apiKey();
         if (!dispatcher.supports(key, header.apiVersion())) {
             throw new IOException(
@@ -330,6 +335,10 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
         throttle.startTiming(requestContext);
         BoundedRequestReader reader = new BoundedRequestReader(bytes, HEAP_BYTES);
         AbstractRequest request = reader.parse(requestContext);
+        if (key != ApiKeys.PRODUCE) {
+            // Produce requests wait for their memory instead, because a close may lose records.
+            parsedMemory.reserve(reader.parsedBytes());
+        }
         InFlightRequest pending =
                 new InFlightRequest(
                         key,
@@ -349,7 +358,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
                             onResponse(context, requestContext, pending, message);
                         });
         if (sasl.handles(key)) {
-            sasl.handle(call);
+            sasl.handle(call, () -> closeOnError(context, new IOException(LOGIN_BUSY)));
             return;
         }
         Principal user = roleAuthorizer.currentUser(caller());
@@ -426,6 +435,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
             return;
         }
         pending.completed = true;
+        parsedMemory.release();
         inFlightBytes -= pending.bytes;
         int throttleMs = throttle.recordUsage(requestContext, pending.bytes, message);
         if (throttleMs > 0 && !disconnected) {
@@ -504,6 +514,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
 
     private void closeOnError(ChannelHandlerContext context, Exception cause) {
         closing = true;
+        parsedMemory.release();
         LOG.info(
                 "Disconnecting Kafka client {}: {}",
                 context.channel().remoteAddress(),
@@ -536,6 +547,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter implements TcpC
     public void channelInactive(ChannelHandlerContext context) {
         disconnected = true;
         throttle.cancel();
+        parsedMemory.release();
         if (halfClosedTimeout != null) {
             halfClosedTimeout.cancel(false);
         }

@@ -34,6 +34,9 @@ final class KafkaRequestDispatcher {
     /// The fraction (1/n) of the heap for large requests.
     private static final int REQUEST_HEAP_DIVISOR = 8;
 
+    /// The fraction (1/n) of the heap for parsed requests. It has room for the largest one.
+    private static final int PARSED_HEAP_DIVISOR = 4;
+
     private final KafkaConfig config;
     private final KafkaVersionTable versions;
     private final Function<String, NamespaceHandlers> createHandlers;
@@ -51,6 +54,9 @@ final class KafkaRequestDispatcher {
     /// rejected.
     private final RequestMemory requestMemory =
             new RequestMemory(Runtime.getRuntime().maxMemory() / REQUEST_HEAP_DIVISOR);
+
+    private final ParsedRequestMemory parsedMemory =
+            new ParsedRequestMemory(Runtime.getRuntime().maxMemory() / PARSED_HEAP_DIVISOR);
 
     private record NamespaceHandlers(KafkaHandlerRegistry registry, KafkaAclAuthorizer acls) {}
 
@@ -94,6 +100,10 @@ final class KafkaRequestDispatcher {
 
     RequestMemory requestMemory() {
         return requestMemory;
+    }
+
+    ParsedRequestMemory parsedMemory() {
+        return parsedMemory;
     }
 
     ResponseMemory responseMemory() {

@@ -21,6 +21,9 @@ import java.util.List;
 /// Serializes responses in Kafka's wire format: size, header, message.
 final class KafkaResponseEncoder {
 
+    /// Max size of a response apart from its records. A request can repeat a large item.
+    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 4;
+
     private KafkaResponseEncoder() {}
 
     /// Stands in for stored records in a response. Other code needs only their size.
@@ -78,6 +81,11 @@ final class KafkaResponseEncoder {
         MessageSizeAccumulator size = new MessageSizeAccumulator();
         header.addSize(size, cache, headerVersion);
         message.addSize(size, cache, version);
+        // A negative size has overflowed.
+        if (size.sizeExcludingZeroCopy() < 0 || size.sizeExcludingZeroCopy() > MAX_BYTES) {
+            throw new IllegalArgumentException(
+                    "The response has more than %d bytes apart from records".formatted(MAX_BYTES));
+        }
         int bytes = Integer.BYTES + size.totalSize();
         if (size.totalSize() > size.sizeExcludingZeroCopy()) {
             int bytesWithoutRecords = Integer.BYTES + size.sizeExcludingZeroCopy();

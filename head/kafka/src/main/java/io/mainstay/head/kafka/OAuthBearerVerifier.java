@@ -43,6 +43,9 @@ record OAuthBearerVerifier(
     /// Kafka's parser recurses for each field of a message.
     private static final int MAX_FIELDS = 64;
 
+    /// It also recurses for each character of the authorization id, which is in the header.
+    private static final int MAX_HEADER_BYTES = 1_024;
+
     sealed interface Outcome {
         /// @param expiryMs the Unix time at which the token expires
         record Verified(String user, long expiryMs) implements Outcome {}
@@ -146,9 +149,11 @@ record OAuthBearerVerifier(
         }
     }
 
-    private static @Nullable OAuthBearerClientInitialResponse parse(byte[] message) {
-        if (IntStream.range(0, message.length).filter(i -> message[i] == SEPARATOR).count()
-                > MAX_FIELDS) {
+    /// Returns `null` for a malformed message.
+    static @Nullable OAuthBearerClientInitialResponse parse(byte[] message) {
+        // The authorization id may contain the separator, but no comma.
+        boolean isHeaderShort = count(message, MAX_HEADER_BYTES, (byte) ',') >= 2;
+        if (!isHeaderShort || count(message, message.length, SEPARATOR) > MAX_FIELDS) {
             return null;
         }
         try {
@@ -156,6 +161,12 @@ record OAuthBearerVerifier(
         } catch (SaslException | IllegalArgumentException | KafkaException malformed) {
             return null;
         }
+    }
+
+    private static long count(byte[] message, int maxBytes, byte wanted) {
+        return IntStream.range(0, Math.min(message.length, maxBytes))
+                .filter(i -> message[i] == wanted)
+                .count();
     }
 
     private JwtResult verify(OAuthBearerClientInitialResponse response) {

@@ -66,6 +66,10 @@ final class SaslHandler {
         record Success(Principal user, byte[] challenge, long expiryMs) implements Step {}
 
         record Failure(String message) implements Step {}
+
+        /// The credentials cannot be verified now. The client is disconnected and so retries,
+        /// whereas the Java client gives up after an error response.
+        record Busy() implements Step {}
     }
 
     private final Authenticator authenticator;
@@ -139,11 +143,12 @@ final class SaslHandler {
         }
     }
 
-    void handle(KafkaCall call) {
+    /// @param disconnect closes the connection instead of a response
+    void handle(KafkaCall call, Runnable disconnect) {
         if (call.context().header.apiKey() == ApiKeys.SASL_HANDSHAKE) {
             handshake(call);
         } else {
-            authenticate(call);
+            authenticate(call, disconnect);
         }
     }
 
@@ -170,7 +175,7 @@ final class SaslHandler {
                         .setMechanisms(mechanisms));
     }
 
-    private void authenticate(KafkaCall call) {
+    private void authenticate(KafkaCall call, Runnable disconnect) {
         if (chosenMechanism.isEmpty()) {
             call.respond(
                     errorResponse(
@@ -179,20 +184,22 @@ final class SaslHandler {
             return;
         }
         byte[] token = call.data(SaslAuthenticateRequestData.class).authBytes();
-        evaluate(token, call.caller(), call.loop(), step -> call.respond(toResponse(step)));
+        evaluate(token, call.caller(), call.loop(), step -> respond(call, step, disconnect));
     }
 
-    private SaslAuthenticateResponseData toResponse(Step step) {
-        return switch (step) {
+    private void respond(KafkaCall call, Step step, Runnable disconnect) {
+        switch (step) {
             case Step.Continue(byte[] challenge) ->
-                    new SaslAuthenticateResponseData().setAuthBytes(challenge);
+                    call.respond(new SaslAuthenticateResponseData().setAuthBytes(challenge));
             case Step.Success(Principal _, byte[] challenge, long expiryMs) ->
-                    new SaslAuthenticateResponseData()
-                            .setAuthBytes(challenge)
-                            .setSessionLifetimeMs(lifetimeMs(expiryMs));
+                    call.respond(
+                            new SaslAuthenticateResponseData()
+                                    .setAuthBytes(challenge)
+                                    .setSessionLifetimeMs(lifetimeMs(expiryMs)));
             case Step.Failure(String message) ->
-                    errorResponse(Errors.SASL_AUTHENTICATION_FAILED, message);
-        };
+                    call.respond(errorResponse(Errors.SASL_AUTHENTICATION_FAILED, message));
+            case Step.Busy _ -> disconnect.run();
+        }
     }
 
     /// Zero means that the session does not expire.
@@ -217,7 +224,7 @@ final class SaslHandler {
                     switch (step) {
                         case Step.Continue(byte[] challenge) -> writeRaw(context, challenge);
                         case Step.Success success -> writeRaw(context, success.challenge());
-                        case Step.Failure _ -> context.close();
+                        case Step.Failure _, Step.Busy _ -> context.close();
                     }
                 });
     }
@@ -253,15 +260,17 @@ final class SaslHandler {
     }
 
     private static Step toStep(AuthResult verdict, byte[] challenge, long expiryMs) {
-        return verdict instanceof AuthResult.Granted(Principal user)
-                ? new Step.Success(user, challenge, expiryMs)
-                : new Step.Failure(errorMessage(verdict));
+        return switch (verdict) {
+            case AuthResult.Granted(Principal user) -> new Step.Success(user, challenge, expiryMs);
+            case AuthResult.Denied _ -> new Step.Failure(INVALID_CREDENTIALS);
+            case AuthResult.NeedsFullCheck _, AuthResult.Unavailable _ -> new Step.Busy();
+        };
     }
 
     private Step logIn(Step.Success success, KafkaClientState caller) {
         Principal user = success.user();
         if (!isAdmitted(user, caller)) {
-            return new Step.Failure(errorMessage(new AuthResult.Granted(user)));
+            return new Step.Failure(rejectionReason(user));
         }
         Principal previous = caller.principal();
         if (previous != null
@@ -295,9 +304,8 @@ final class SaslHandler {
         AtomicReference<byte[]> signature = new AtomicReference<>(new byte[0]);
         login.authenticate(
                 name,
-                verdict ->
-                        loop.execute(
-                                () -> verdict.accept(verifyProof(exchange, token, signature::set))),
+                loop,
+                () -> verifyProof(exchange, token, signature::set),
                 verdict ->
                         done.accept(
                                 toStep(
@@ -348,16 +356,11 @@ final class SaslHandler {
                 .setErrorMessage(message);
     }
 
-    /// @param verdict `Granted` if the credentials are valid but the user is not admitted
-    static String errorMessage(AuthResult verdict) {
-        return switch (verdict) {
-            case AuthResult.Unavailable _ -> "Credentials cannot be verified right now; try again";
-            case AuthResult.Granted(Principal principal) ->
-                    KafkaRoleAuthorizer.canAuthenticate(principal)
-                            ? "User 'guest' can connect only from the node's own machine"
-                            : KafkaRoleAuthorizer.rejectionReason(principal);
-            case AuthResult.Denied _, AuthResult.NeedsFullCheck _ -> INVALID_CREDENTIALS;
-        };
+    /// Returns why a user with valid credentials is not admitted.
+    static String rejectionReason(Principal user) {
+        return KafkaRoleAuthorizer.canAuthenticate(user)
+                ? "User 'guest' can connect only from the node's own machine"
+                : KafkaRoleAuthorizer.rejectionReason(user);
     }
 
     /// RFC 4616: `authzid NUL authcid NUL password`.

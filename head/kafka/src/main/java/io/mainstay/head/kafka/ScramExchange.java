@@ -23,6 +23,9 @@ import javax.security.sasl.SaslException;
 /// loop.
 final class ScramExchange {
 
+    /// Kafka's parser recurses for each character of a name, so a long one overflows the stack.
+    static final int MAX_MESSAGE_BYTES = 1_024;
+
     private final ScramMechanism mechanism;
     private final AccessControl access;
     private final ScramSaslServer server;
@@ -68,9 +71,12 @@ final class ScramExchange {
 
     /// Returns the server's reply to a token, or `null` if authentication failed.
     byte @Nullable [] evaluate(byte[] token) {
+        if (token.length > MAX_MESSAGE_BYTES) {
+            return null;
+        }
         try {
             return server.evaluateResponse(token);
-        } catch (SaslException | SaslAuthenticationException e) {
+        } catch (SaslException | SaslAuthenticationException | IllegalArgumentException e) {
             return null;
         }
     }

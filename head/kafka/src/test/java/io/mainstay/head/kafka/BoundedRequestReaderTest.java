@@ -111,4 +111,13 @@ class BoundedRequestReaderTest {
             assertThat(parse(request, version).apiKey()).isEqualTo(ApiKeys.PRODUCE);
         }
     }
+
+    @Test
+    void aRequestCannotMultiplyTheStateOfAGroup() throws IOException {
+        DescribeGroupsRequestData request = new DescribeGroupsRequestData();
+
+        assertThat(parse(request.setGroups(List.of("g", "g")), 5).data()).isEqualTo(request);
+        assertThatThrownBy(() -> parse(request.setGroups(Collections.nCopies(100, "g")), 5))
+                .isInstanceOf(IOException.class);
+    }
 }

@@ -143,7 +143,8 @@ class OAuthBearerSessionTest {
                         request.version(),
                         caller,
                         ImmediateEventExecutor.INSTANCE,
-                        response::complete));
+                        response::complete),
+                () -> response.cancel(false));
         return response.get(60, TimeUnit.SECONDS);
     }
 
@@ -191,6 +192,7 @@ class OAuthBearerSessionTest {
                         List.of(
                                 logIn("n,a=bob,", token, ""),
                                 logIn("x", token, ""),
+                                logIn("n,a=" + "a".repeat(30_000) + ",", token, ""),
                                 logIn("n,,", token, "a=b\1".repeat(20_000)),
                                 logIn(token(null))))
                 .allMatch(

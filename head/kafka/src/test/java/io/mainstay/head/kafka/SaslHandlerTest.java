@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Role;
-import io.mainstay.head.base.AuthResult;
 
 import org.junit.jupiter.api.Test;
 
 class SaslHandlerTest {
 
     private static String rejection(String user, Role role) {
-        return SaslHandler.errorMessage(new AuthResult.Granted(new Principal(user, role)));
+        return SaslHandler.rejectionReason(new Principal(user, role));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.mainstay.head.seata;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.mainstay.platform.sim.Fuzzer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -8,7 +10,6 @@ import io.netty.buffer.Unpooled;
 import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.charset.StandardCharsets;
 
 class SeataParsersFuzzTest {
@@ -98,6 +99,7 @@ class SeataParsersFuzzTest {
 
     @Test
     void addresses() throws Exception {
-        Fuzzer.ofText("10.0.0.1:8091", "[fd00::1]:8091").run(1_000, input -> SeataAddress.parse(new String(input, UTF_8)));
+        Fuzzer.ofText("10.0.0.1:8091", "[fd00::1]:8091")
+                .run(1_000, input -> SeataAddress.parse(new String(input, UTF_8)));
     }
 }

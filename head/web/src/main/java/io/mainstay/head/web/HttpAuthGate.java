@@ -108,21 +108,16 @@ public final class HttpAuthGate {
             Consumer<AuthResult> done) {
         login.authenticate(
                 credentials,
+                () ->
+                        LOG.warn(
+                                "Authentication failed for {} from {}",
+                                credentials,
+                                request.remoteAddress()),
                 result -> {
                     if (result instanceof AuthResult.Granted(Principal user)
                             && !login.isAllowed(user)) {
                         login.reject(() -> done.accept(new AuthResult.Denied()));
                         return;
-                    }
-                    if (result instanceof AuthResult.Denied
-                            && authenticator.checkFast(credentials)
-                                    instanceof AuthResult.NeedsFullCheck) {
-                        // The password hashing rate bounds these log lines, however many requests
-                        // arrive.
-                        LOG.warn(
-                                "Authentication failed for {} from {}",
-                                credentials,
-                                request.remoteAddress());
                     }
                     done.accept(result);
                 });

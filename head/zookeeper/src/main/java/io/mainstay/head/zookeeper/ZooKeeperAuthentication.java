@@ -190,7 +190,8 @@ final class ZooKeeperAuthentication {
         } else {
             login.authenticate(
                     saslUser(token),
-                    done -> runOnLoop(() -> done.accept(evaluateSasl(xid, token, request))),
+                    this::runOnLoop,
+                    () -> evaluateSasl(xid, token, request),
                     result -> runOnLoop(() -> onSaslResult(xid, result)));
         }
     }

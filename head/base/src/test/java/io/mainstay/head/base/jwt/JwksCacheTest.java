@@ -12,6 +12,7 @@ import io.mainstay.head.base.jwt.JwtResult.Rejected;
 import io.mainstay.head.base.jwt.JwtResult.UnknownKey;
 import io.mainstay.head.base.jwt.JwtResult.Verified;
 import io.mainstay.platform.Clock;
+import io.mainstay.platform.sim.Fuzzer;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,7 +40,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 import javax.crypto.Mac;
-import io.mainstay.platform.sim.Fuzzer;
 import javax.crypto.spec.SecretKeySpec;
 
 /// Tokens are signed with the JDK alone. Downloads are faked, and run only when the test says so.
@@ -296,6 +296,10 @@ class JwksCacheTest {
 
         Fuzzer.ofText(token).run(500, input -> verify(new String(input, UTF_8)));
         Fuzzer.ofText("{\"alg\":\"RS256\",\"kid\":\"one\",\"x5c\":[],\"jwk\":{\"kty\":\"EC\"}}")
-                .run(500, header -> assertThat(verify(base64(header) + rest)).isNotInstanceOf(JwtResult.Verified.class));
+                .run(
+                        500,
+                        header ->
+                                assertThat(verify(base64(header) + rest))
+                                        .isNotInstanceOf(JwtResult.Verified.class));
     }
 }

@@ -26,7 +26,7 @@ public final class AccessRoutes {
         routes.addAll(
                 new UserCalls(access, !context.loopback(), messaging, ports::closedByNewUser)
                         .routes());
-        routes.addAll(new CredentialCalls(access).routes());
+        routes.addAll(new CredentialCalls(access, context.logins()).routes());
         routes.addAll(new NamespaceCalls(access, new NamespaceUsage(context)).routes());
         return routes;
     }

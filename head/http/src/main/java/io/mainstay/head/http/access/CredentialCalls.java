@@ -6,12 +6,17 @@ import io.mainstay.access.api.AuditLog;
 import io.mainstay.access.api.Authorizer;
 import io.mainstay.access.api.Resource;
 import io.mainstay.access.api.UserInfo;
-import io.mainstay.access.api.VerificationResult;
+import io.mainstay.head.base.AccessAuthenticator;
+import io.mainstay.head.base.AuthCredentials;
+import io.mainstay.head.base.AuthResult;
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.LoginPolicy;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.ChangedJson;
 import io.mainstay.head.http.router.ResponseType;
+import io.mainstay.head.web.HttpAuthGate;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -27,9 +32,11 @@ final class CredentialCalls {
     private static final String TOKEN = USER + "/tokens/{label}";
 
     private final AccessControl access;
+    private final Authenticator users;
 
-    CredentialCalls(AccessControl access) {
+    CredentialCalls(AccessControl access, LoginPolicy logins) {
         this.access = access;
+        this.users = new AccessAuthenticator(access, true, logins);
     }
 
     List<AdminRoute> routes() {
@@ -80,31 +87,30 @@ final class CredentialCalls {
                     if (admin) {
                         setPassword(request, name, password);
                     } else {
-                        access.checkPassword(
-                                name,
-                                current,
-                                request.onLoop(
-                                        verification ->
-                                                onPasswordChecked(
-                                                        request, name, password, verification)));
+                        HttpAuthGate.login(users, request.http())
+                                .authenticate(
+                                        new AuthCredentials.Basic(name, current),
+                                        request.onLoop(
+                                                verification ->
+                                                        onPasswordChecked(
+                                                                request,
+                                                                name,
+                                                                password,
+                                                                verification)));
                     }
                 });
     }
 
     private void onPasswordChecked(
-            AdminRequest request,
-            String name,
-            @Nullable String password,
-            VerificationResult verification) {
+            AdminRequest request, String name, @Nullable String password, AuthResult verification) {
         switch (verification) {
-            case VerificationResult.Granted granted -> setPassword(request, name, password);
-            case VerificationResult.Denied denied -> {
+            case AuthResult.Granted _ -> setPassword(request, name, password);
+            case AuthResult.Denied _ -> {
                 AuditLog.logLimited(
                         request.principal().name(), "new password of " + name, "rejected");
                 request.respondError(403, "credentials", "the current password is wrong", "");
             }
-            case VerificationResult.NotCached unsure -> respondBusy(request);
-            case VerificationResult.Unavailable unavailable -> respondBusy(request);
+            case AuthResult.NeedsFullCheck _, AuthResult.Unavailable _ -> respondBusy(request);
         }
     }
 

@@ -2,6 +2,7 @@ package io.mainstay.head.http.router;
 
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.common.NodeServices;
+import io.mainstay.head.base.LoginPolicy;
 import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.web.PublicUrl;
 import io.mainstay.platform.Clock;
@@ -13,8 +14,13 @@ import org.jspecify.annotations.Nullable;
 /// @param services the APIs of the node's domains and other heads
 /// @param loopback whether the node is reachable only from this machine
 /// @param publicUrl the URL of a reverse proxy in front of this port; `null` if there is none
+/// @param logins throttles the guessing of passwords
 public record AdminContext(
-        NodeServices services, Clock clock, boolean loopback, @Nullable PublicUrl publicUrl) {
+        NodeServices services,
+        Clock clock,
+        boolean loopback,
+        @Nullable PublicUrl publicUrl,
+        LoginPolicy logins) {
 
     /// Returns an API that every node has.
     public <T> T get(Class<T> api) {
