@@ -13,7 +13,7 @@
   <name>Mainstay: server</name>
   <properties>
     <!-- Few other modules build in parallel with this one. -->
-    <test.forks>3</test.forks>
+    <test.forks>4</test.forks>
     <!-- The values that `mainstay version` reports for a build outside a git checkout. -->
     <build.commit.id.abbrev>unknown</build.commit.id.abbrev>
     <build.dirty>false</build.dirty>
