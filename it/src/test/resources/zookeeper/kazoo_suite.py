@@ -4,6 +4,7 @@ Usage: kazoo_suite.py HOST:PORT PYTEST-ARGUMENT...
 """
 import os
 import sys
+import unittest.mock
 
 import pytest
 from kazoo.testing import harness
@@ -36,6 +37,8 @@ class Cluster(list):
 LEFT_OUT = ("large_value", "TestReconfig", "TestReadOnlyMode", "request_queuing")
 
 address, arguments = sys.argv[1], sys.argv[2:]
+# The tests import the backport of this module, which python3-kazoo does not depend on.
+sys.modules["mock"] = unittest.mock
 os.environ["ZOOKEEPER_VERSION"] = "3.9.4"
 harness.get_global_cluster = lambda cluster=Cluster([Node(address)]): cluster
 sys.exit(pytest.main(["-q", "-p", "no:cacheprovider", "--tb=short", "-k", "not " + " and not ".join(LEFT_OUT), *arguments]))
