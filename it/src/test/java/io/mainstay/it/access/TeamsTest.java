@@ -532,6 +532,6 @@ class TeamsTest {
                 () -> Files.exists(file) && Files.readString(file).contains("stranded"));
         assertThat(cli(ExitCode.OK, "cluster finalize --dry-run"))
                 .contains("stranded")
-                .doesNotContain("shop-app");
+                .doesNotContain("shop-app", "\\n");
     }
 }

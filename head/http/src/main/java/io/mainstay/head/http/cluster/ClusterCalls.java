@@ -322,7 +322,7 @@ final class ClusterCalls {
                 : new UpgradeJson(
                         upgrade.from(),
                         upgrade.to(),
-                        "%s\n%s: %s; %s"
+                        "%s %s: %s; %s"
                                 .formatted(
                                         upgrade.sentence(),
                                         warning.problem(),
