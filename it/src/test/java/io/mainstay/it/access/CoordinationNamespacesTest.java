@@ -324,7 +324,7 @@ class CoordinationNamespacesTest {
         try (ZooKeeper client = node.zooKeeper("small")) {
             create(client, "/one", CreateMode.PERSISTENT);
             assertThatThrownBy(() -> create(client, "/two", CreateMode.PERSISTENT))
-                    .isInstanceOf(KeeperException.QuotaExceededException.class);
+                    .isInstanceOf(KeeperException.BadArgumentsException.class);
         }
         String session = "{'session':'%s'}".formatted(openSession("small"));
         node.api("small", "PUT /coordination/locks/one", session, 200);

@@ -32,8 +32,8 @@ public final class ZooKeeperErrorCode {
             case SESSION_EXPIRED -> -112;
             case INVALID_ACL -> -114;
             // Not -125, which clients older than 3.7 cannot decode.
-            case BAD_ARGUMENTS, TREE_FULL -> BAD_ARGUMENTS;
-            case QUOTA_EXCEEDED, NAMESPACE_QUOTA_EXCEEDED -> -125;
+            case BAD_ARGUMENTS, TREE_FULL, NAMESPACE_QUOTA_EXCEEDED -> BAD_ARGUMENTS;
+            case QUOTA_EXCEEDED -> -125;
             case ROLLED_BACK -> RUNTIME_INCONSISTENCY;
             case SESSION_MOVED, UNAVAILABLE, UNKNOWN -> -4;
         };
