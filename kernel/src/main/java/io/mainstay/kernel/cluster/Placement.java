@@ -1,5 +1,6 @@
 package io.mainstay.kernel.cluster;
 
+import io.mainstay.common.StoredLength;
 import io.mainstay.common.Check;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupKind;
@@ -69,7 +70,7 @@ public record Placement(int level, String release, SlotMap services, SlotMap que
     }
 
     static String readRelease(ByteBuffer in) {
-        byte[] bytes = new byte[in.getInt()];
+        byte[] bytes = new byte[StoredLength.check(in.getInt(), 1, in)];
         in.get(bytes);
         return new String(bytes, StandardCharsets.UTF_8);
     }

@@ -1,5 +1,6 @@
 package io.mainstay.kernel.timer;
 
+import io.mainstay.common.StoredLength;
 import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
 
@@ -101,7 +102,7 @@ final class TimersSnapshotCodec {
     }
 
     private static void readRemovedBits(ByteBuffer in, TimerRun.Block block) {
-        int words = (int) in.getLong();
+        int words = StoredLength.readLongCount(in);
         if (words > 0) {
             long[] removedBits = new long[words];
             for (int i = 0; i < words; i++) {

@@ -1,5 +1,6 @@
 package io.mainstay.topics.state;
 
+import io.mainstay.common.StoredLength;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.StateMachine.PayloadSink;
@@ -333,7 +334,7 @@ final class PartitionState {
         state.start = in.getLong();
         state.end = in.getLong();
         state.lastExpirationCheckMs = in.getLong();
-        state.epochs = new long[(int) in.getLong()];
+        state.epochs = new long[StoredLength.readLongCount(in)];
         for (int i = 0; i < state.epochs.length; i++) {
             state.epochs[i] = in.getLong();
         }

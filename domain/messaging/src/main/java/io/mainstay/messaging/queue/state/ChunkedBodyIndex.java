@@ -1,5 +1,6 @@
 package io.mainstay.messaging.queue.state;
 
+import io.mainstay.common.StoredLength;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.StateMachine.PayloadSink;
 import io.mainstay.kernel.group.StateMachine.SnapshotSink;
@@ -197,7 +198,7 @@ final class ChunkedBodyIndex {
     }
 
     private static long[] readLongs(ByteBuffer in) {
-        long[] numbers = new long[(int) in.getLong()];
+        long[] numbers = new long[StoredLength.readLongCount(in)];
         for (int i = 0; i < numbers.length; i++) {
             numbers[i] = in.getLong();
         }

@@ -1,5 +1,6 @@
 package io.mainstay.messaging.queue.state;
 
+import io.mainstay.common.StoredLength;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.StateMachine.PayloadSink;
 import io.mainstay.messaging.queue.command.QueueCommand;
@@ -230,7 +231,7 @@ final class HeldCommands {
         }
         if (kind == ONCE) {
             long sequence = in.getLong();
-            byte[] name = new byte[(int) in.getLong()];
+            byte[] name = new byte[StoredLength.readLongCount(in)];
             for (int i = 0; i < name.length; i++) {
                 name[i] = (byte) in.getLong();
             }
@@ -246,7 +247,7 @@ final class HeldCommands {
     }
 
     private static long[] readLongs(ByteBuffer in) {
-        long[] numbers = new long[(int) in.getLong()];
+        long[] numbers = new long[StoredLength.readLongCount(in)];
         for (int i = 0; i < numbers.length; i++) {
             numbers[i] = in.getLong();
         }

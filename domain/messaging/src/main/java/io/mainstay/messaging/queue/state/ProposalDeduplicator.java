@@ -1,5 +1,6 @@
 package io.mainstay.messaging.queue.state;
 
+import io.mainstay.common.StoredLength;
 import io.mainstay.common.NumberedEnum;
 import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
 
@@ -168,7 +169,7 @@ final class ProposalDeduplicator {
             sender.usedMs = in.getLong();
             sender.last = in.getLong();
             for (int i = 0; i < MAX_IN_FLIGHT; i++) {
-                sender.replies[i] = new long[(int) in.getLong()];
+                sender.replies[i] = new long[StoredLength.readLongCount(in)];
                 for (int entryOffset = 0; entryOffset < sender.replies[i].length; entryOffset++) {
                     sender.replies[i][entryOffset] = in.getLong();
                 }

@@ -1,5 +1,6 @@
 package io.mainstay.messaging.queue.state;
 
+import io.mainstay.common.StoredLength;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
@@ -119,7 +120,7 @@ final class PublishDeduplicator {
     void read(ByteBuffer in) {
         for (long left = in.getLong(); left > 0; left--) {
             long queue = in.getLong();
-            int length = (int) in.getLong();
+            int length = StoredLength.check(in.getLong(), 1, in);
             byte[] name = new byte[(length + 7) / 8 * 8];
             in.get(name);
             SequenceWindow window =
