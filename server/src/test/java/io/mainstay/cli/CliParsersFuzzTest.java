@@ -11,11 +11,17 @@ class CliParsersFuzzTest {
 
     @Test
     void durations() throws Exception {
-        Fuzzer.ofText("90s", "30 min", "1d").rejectingWith(CliException.class).run(1_000, input -> StatusHistoryPrinter.parseDurationMs(new String(input, UTF_8)));
+        Fuzzer.ofText("90s", "30 min", "1d")
+                .rejectingWith(CliException.class)
+                .run(
+                        1_000,
+                        input -> StatusHistoryPrinter.parseDurationMs(new String(input, UTF_8)));
     }
 
     @Test
     void json() throws Exception {
-        Fuzzer.ofText("{\"a\":[1,-2.5e3,true,null,{\"b\":\"\\u00e9\"}]}").rejectingWith(CliException.class).run(1_000, input -> CliJson.write(CliJson.parse(new String(input, UTF_8))));
+        Fuzzer.ofText("{\"a\":[1,-2.5e3,true,null,{\"b\":\"\\u00e9\"}]}")
+                .rejectingWith(CliException.class)
+                .run(1_000, input -> CliJson.write(CliJson.parse(new String(input, UTF_8))));
     }
 }

@@ -20,6 +20,10 @@ class SettingValueFuzzTest {
                         Setting.of(Setting.Type.PATH, "path", "a", "A path"),
                         Setting.of(Setting.Type.LIST, "list", "a", "A list"));
         Fuzzer.ofText("16 MiB", "1_000k", "0.25", "./a/b", "a, https://u:p@b/")
-                .run(1_000, input -> settings.forEach(setting -> setting.validate(new String(input, UTF_8))));
+                .run(
+                        1_000,
+                        input ->
+                                settings.forEach(
+                                        setting -> setting.validate(new String(input, UTF_8))));
     }
 }

@@ -1,7 +1,7 @@
 package io.mainstay.kernel.cluster;
 
-import io.mainstay.common.StoredLength;
 import io.mainstay.common.Check;
+import io.mainstay.common.StoredLength;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupKind;
 

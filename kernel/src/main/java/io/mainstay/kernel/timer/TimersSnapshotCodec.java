@@ -1,6 +1,7 @@
 package io.mainstay.kernel.timer;
 
 import io.mainstay.common.StoredLength;
+
 import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
 

@@ -12,6 +12,8 @@ class ArgumentValueFuzzTest {
 
     @Test
     void values() throws Exception {
-        Fuzzer.ofText("true", "-60000", "\"1\\n0\"").rejectingWith(CliException.class).run(1_000, input -> ArgumentValueParser.parse(new String(input, UTF_8)));
+        Fuzzer.ofText("true", "-60000", "\"1\\n0\"")
+                .rejectingWith(CliException.class)
+                .run(1_000, input -> ArgumentValueParser.parse(new String(input, UTF_8)));
     }
 }

@@ -43,11 +43,17 @@ class GoldenBytesFuzzTest {
         return dynamicTest(
                 name,
                 () -> {
-                    List<GoldenSample> samples = GoldenSample.read(name).stream().filter(sample -> !sample.hex().isEmpty()).toList();
+                    List<GoldenSample> samples =
+                            GoldenSample.read(name).stream()
+                                    .filter(sample -> !sample.hex().isEmpty())
+                                    .toList();
                     for (int version :
                             samples.stream().map(GoldenSample::version).distinct().toList()) {
                         Fuzzer.of(bytesOf(samples, version))
-                                .rejectingWith(RuntimeException.class, IOException.class, GeneralSecurityException.class)
+                                .rejectingWith(
+                                        RuntimeException.class,
+                                        IOException.class,
+                                        GeneralSecurityException.class)
                                 .allocating(8 << 20)
                                 .run(100, input -> decoder.decode(version, ByteBuffer.wrap(input)));
                     }

@@ -124,6 +124,7 @@ public final class DtmGrpcHeadFactory implements HeadFactory {
                     context.services()
                             .get(Vertx.class)
                             .createHttpServer(options)
+                            .connectionHandler(WebServer::limitDecoderBuffer)
                             .requestHandler(router)
                             .listen()
                             .toCompletionStage()

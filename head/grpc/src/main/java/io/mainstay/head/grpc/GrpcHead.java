@@ -20,6 +20,8 @@ import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.registry.push.PushEngine;
 import io.mainstay.registry.session.RegistrySessionManager;
 import io.mainstay.registry.v1.ClientFrame;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -106,6 +108,7 @@ public final class GrpcHead implements Head {
                             ServerCall<ClientFrame, byte[]> call, Metadata headers) {
                         call.sendHeaders(new Metadata());
                         RegistryStream stream = new RegistryStream(shared, call, headers);
+                        HelloSizeTracer.onExceeded(stream::rejectLargeHello);
                         pending.add(stream);
                         return stream;
                     }
@@ -147,6 +150,10 @@ public final class GrpcHead implements Head {
         NettyServerBuilder builder =
                 NettyServerBuilder.forAddress(new InetSocketAddress(host, port))
                         .directExecutor()
+                        // With more reads at a time, the frame decoder's buffer grows to 1 MiB.
+                        .withChildOption(
+                                ChannelOption.RECVBUF_ALLOCATOR,
+                                new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(1))
                         .maxInboundMessageSize(GrpcLimits.MAX_FRAME_BYTES)
                         .maxInboundMetadataSize(GrpcLimits.MAX_METADATA_BYTES)
                         .maxConcurrentCallsPerConnection(GrpcLimits.MAX_CALLS_PER_CONNECTION)
@@ -155,6 +162,7 @@ public final class GrpcHead implements Head {
                         .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
                         .keepAliveTimeout(PING_SECONDS / 2, TimeUnit.SECONDS)
                         .handshakeTimeout(10, TimeUnit.SECONDS)
+                        .addStreamTracerFactory(HelloSizeTracer.FACTORY)
                         .addService(service);
         try {
             if (tls != null) {

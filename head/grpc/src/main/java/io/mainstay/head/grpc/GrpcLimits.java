@@ -6,6 +6,9 @@ final class GrpcLimits {
     /// The registry's own size limits for an instance are lower than this.
     static final int MAX_FRAME_BYTES = 512 << 10;
 
+    /// The first frame arrives before the client is authenticated.
+    static final int MAX_HELLO_BYTES = 16 << 10;
+
     static final int MAX_METADATA_BYTES = 16 << 10;
 
     /// A client process needs only one call.

@@ -471,6 +471,13 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
                                 .formatted(GrpcLimits.HELLO_TIMEOUT_MS / 1_000)));
     }
 
+    void rejectLargeHello() {
+        close(
+                Status.RESOURCE_EXHAUSTED.withDescription(
+                        "The first frame has more than %d bytes."
+                                .formatted(GrpcLimits.MAX_HELLO_BYTES)));
+    }
+
     private synchronized void close(Status status) {
         if (closed) {
             return;

@@ -511,6 +511,11 @@ class RegistryStreamTest {
                             client.subscribe("s" + i, 0);
                         }
                     });
+            assertRejected(
+                    Status.Code.RESOURCE_EXHAUSTED,
+                    "first frame has more than",
+                    client ->
+                            client.send(frame(Hello.newBuilder().setClientId("x".repeat(20_000)))));
             try (GrpcRegistryTestClient large = client()) {
                 large.send(frame(Hello.newBuilder().setClientId("x".repeat(600_000))));
                 // The gRPC library rejects the frame before the head sees it.

@@ -5,7 +5,9 @@ import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.base.TlsKeyMaterial;
 import io.mainstay.head.base.TlsKeyMaterial.InvalidFileException;
 import io.mainstay.head.web.WebServerConfig.WebLimits;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
@@ -195,6 +197,15 @@ public final class WebServer implements AutoCloseable {
         }
     }
 
+    /// Makes an HTTP/2 connection discard its decoded bytes after each read. The frame decoder's
+    /// buffer otherwise grows to 1 MiB, and stays while a frame is incomplete.
+    public static void limitDecoderBuffer(HttpConnection connection) {
+        if (connection instanceof ConnectionBase base
+                && base.channelHandlerContext().handler() instanceof ByteToMessageDecoder decoder) {
+            decoder.setDiscardAfterReads(1);
+        }
+    }
+
     /// Returns a certificate and its key in a form that Vert.x reads, whatever the key's format.
     private static PemKeyCertOptions keyCertOptions(TlsKeyFiles files) throws InvalidFileException {
         return new PemKeyCertOptions()
@@ -298,8 +309,9 @@ public final class WebServer implements AutoCloseable {
 
         /// Runs before the connection's first byte is read.
         private void onConnected(HttpConnection connection) {
-            ChannelPipeline pipeline =
-                    ((ConnectionBase) connection).channelHandlerContext().pipeline();
+            ChannelHandlerContext context = ((ConnectionBase) connection).channelHandlerContext();
+            ChannelPipeline pipeline = context.pipeline();
+            pipeline.addBefore(context.name(), "pipelined-requests", new PipelinedRequestGuard());
             RequestHeaderTimeout.install(pipeline, headerTimeout);
             if (optionalTls != null) {
                 pipeline.addFirst(new OptionalSslHandler(optionalTls));

@@ -1,7 +1,7 @@
 package io.mainstay.messaging.queue.state;
 
-import io.mainstay.common.StoredLength;
 import io.mainstay.common.NumberedEnum;
+import io.mainstay.common.StoredLength;
 import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
 
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,7 @@
 package io.mainstay.messaging.queue.state;
 
 import io.mainstay.common.StoredLength;
+
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;

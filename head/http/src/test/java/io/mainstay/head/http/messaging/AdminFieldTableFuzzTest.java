@@ -10,6 +10,13 @@ class AdminFieldTableFuzzTest {
 
     @Test
     void arguments() throws Exception {
-        Fuzzer.ofText("{\"arguments\":{\"a\":1,\"b\":[1.5,1e30,true,\"x\"],\"c\":{\"d\":-9000000000}}}").rejectingWith(BadRequestException.class).run(1_000, input -> AdminFieldTableJson.fromJson(JsonRequestBody.parse(input).object("arguments")));
+        Fuzzer.ofText(
+                        "{\"arguments\":{\"a\":1,\"b\":[1.5,1e30,true,\"x\"],\"c\":{\"d\":-9000000000}}}")
+                .rejectingWith(BadRequestException.class)
+                .run(
+                        1_000,
+                        input ->
+                                AdminFieldTableJson.fromJson(
+                                        JsonRequestBody.parse(input).object("arguments")));
     }
 }

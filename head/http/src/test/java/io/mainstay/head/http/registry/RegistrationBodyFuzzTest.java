@@ -11,6 +11,14 @@ class RegistrationBodyFuzzTest {
 
     @Test
     void registrations() throws Exception {
-        Fuzzer.ofText("{\"host\":\"h\",\"port\":80,\"weight\":5,\"status\":\"UP\",\"leaseDurationMs\":9000,\"leaseIntervalMs\":3000,\"labels\":{\"a\":\"b\"}}").rejectingWith(BadRequestException.class).run(1_000, input -> RegistrationBodyParser.parse(new InstanceKey("default", "a", "1"), JsonRequestBody.parse(input)));
+        Fuzzer.ofText(
+                        "{\"host\":\"h\",\"port\":80,\"weight\":5,\"status\":\"UP\",\"leaseDurationMs\":9000,\"leaseIntervalMs\":3000,\"labels\":{\"a\":\"b\"}}")
+                .rejectingWith(BadRequestException.class)
+                .run(
+                        1_000,
+                        input ->
+                                RegistrationBodyParser.parse(
+                                        new InstanceKey("default", "a", "1"),
+                                        JsonRequestBody.parse(input)));
     }
 }
