@@ -50,7 +50,13 @@ public final class GrpcHead implements Head {
     private static final java.util.logging.Logger TRANSPORT_LOG =
             java.util.logging.Logger.getLogger("io.grpc.netty.NettyServerTransport.connections");
 
+    /// The gRPC logger that reports each HTTP/2 stream error with a stack trace. A client can cause
+    /// thousands a second, by opening more streams than it may.
+    private static final java.util.logging.Logger STREAM_LOG =
+            java.util.logging.Logger.getLogger("io.grpc.netty.NettyServerHandler");
+
     static {
+        STREAM_LOG.setFilter(logRecord -> !(logRecord.getThrown() instanceof Http2Exception));
         TRANSPORT_LOG.setFilter(
                 logRecord -> {
                     Throwable cause = logRecord.getThrown();
