@@ -164,7 +164,8 @@ final class RabbitLimitCalls {
                 new TopologyChange.DeleteUserLimit(user, limit));
     }
 
-    private static void applyAndAudit(RabbitRequest request, String action, TopologyChange change) {
+    private static void applyAndAudit(RabbitRequest request, String action, TopologyChange change)
+            throws ManagementApiException {
         request.changeTopology(
                 change,
                 done -> {
