@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A body above the limit gets 413: before any byte is read if its length is declared, otherwise at
 /// the first excess byte. An encoding other than gzip gets 415, corrupt gzip gets 400, and a body
-/// that takes more than 30 s gets 408. No memory is allocated based on a declared length.
+/// that takes more than 30 s gets 408. A body that does not fit in the [RequestBodyBudget] gets 503.
+/// No memory is allocated based on a declared length.
 public final class RequestBodyReader {
 
     /// The time within which the whole body must arrive.
@@ -23,6 +24,14 @@ public final class RequestBodyReader {
 
     /// Passes the body to `onBody` on the request's event loop, or sends an error response.
     public static void read(HttpServerRequest request, int maxBytes, Handler<byte[]> onBody) {
+        read(request, maxBytes, RequestBodyBudget.SHARED, onBody);
+    }
+
+    static void read(
+            HttpServerRequest request,
+            int maxBytes,
+            RequestBodyBudget budget,
+            Handler<byte[]> onBody) {
         long declared = declaredLength(request);
         if (declared > maxBytes) {
             rejectTooLarge(request, maxBytes);
@@ -32,7 +41,7 @@ public final class RequestBodyReader {
             onBody.handle(new byte[0]);
             return;
         }
-        new Collector(request, maxBytes, onBody).start();
+        new Collector(request, maxBytes, budget, onBody).start();
     }
 
     private static long declaredLength(HttpServerRequest request) {
@@ -63,32 +72,39 @@ public final class RequestBodyReader {
         private final HttpServerRequest request;
         private final int maxBytes;
         private final Handler<byte[]> onBody;
-        private final Buffer collected = Buffer.buffer();
-        private boolean rejected;
+        private final RequestBodyBudget budget;
+        private Buffer collected = Buffer.buffer();
+        private boolean done;
         private final Vertx vertx = Vertx.currentContext().owner();
         private long timer;
 
-        Collector(HttpServerRequest request, int maxBytes, Handler<byte[]> onBody) {
+        Collector(HttpServerRequest request, int maxBytes, RequestBodyBudget budget, Handler<byte[]> onBody) {
             this.request = request;
             this.maxBytes = maxBytes;
+            this.budget = budget;
             this.onBody = onBody;
         }
 
         void start() {
             request.exceptionHandler(
-                    error -> {
-                        rejected = true;
-                        vertx.cancelTimer(timer);
-                    });
+error -> discard());
             request.handler(this::onChunk);
             request.endHandler(ended -> onEnd());
             timer = vertx.setTimer(BODY_TIMEOUT_MS, late -> onTimeout());
         }
 
+        /// Releases the collected bytes, and ignores further ones. Idempotent.
+        private void discard() {
+            done = true;
+            vertx.cancelTimer(timer);
+            budget.release(collected.length());
+            collected = Buffer.buffer(0);
+        }
+
         /// Rejects a client that avoids the idle timeout by trickling bytes.
         private void onTimeout() {
-            if (!rejected) {
-                rejected = true;
+            if (!done) {
+                discard();
                 HttpResponses.reject(
                         request,
                         408,
@@ -98,23 +114,27 @@ public final class RequestBodyReader {
         }
 
         private void onChunk(Buffer chunk) {
-            if (rejected) {
+            if (done) {
                 return;
             }
             if (collected.length() + (long) chunk.length() > maxBytes) {
-                rejected = true;
+                discard();
                 rejectTooLarge(request, maxBytes);
+            } else if (!budget.tryReserve(collected.length(), chunk.length())) {
+                discard();
+                HttpResponses.reject(
+                        request, 503, "Too many request bodies are being received. Retry later.");
             } else {
                 collected.appendBuffer(chunk);
             }
         }
 
         private void onEnd() {
-            vertx.cancelTimer(timer);
-            if (rejected) {
+            if (done) {
                 return;
             }
             byte[] bytes = collected.getBytes();
+            discard();
             @Nullable String encoding = request.headers().get(HttpHeaders.CONTENT_ENCODING);
             if (encoding == null || encoding.equalsIgnoreCase("identity")) {
                 onBody.handle(bytes);

@@ -24,7 +24,7 @@ final class RequestHeaderTimeout extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(RequestHeaderTimeout.class);
 
     /// The name of Vert.x's HTTP decoder in a connection's pipeline.
-    private static final String DECODER = "httpDecoder";
+    static final String DECODER = "httpDecoder";
 
     private static final String TIMEOUT_RESPONSE =
             "HTTP/1.1 408 Request Timeout\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";

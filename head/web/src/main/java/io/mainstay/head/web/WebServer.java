@@ -313,6 +313,7 @@ public final class WebServer implements AutoCloseable {
             ChannelPipeline pipeline = context.pipeline();
             pipeline.addBefore(context.name(), "pipelined-requests", new PipelinedRequestGuard());
             RequestHeaderTimeout.install(pipeline, headerTimeout);
+            new IncompleteHeaderGuard().install(pipeline);
             if (optionalTls != null) {
                 pipeline.addFirst(new OptionalSslHandler(optionalTls));
             }

@@ -1,0 +1,51 @@
+package io.mainstay.head.web;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http.HttpRequestDecoder;
+
+import org.junit.jupiter.api.Test;
+
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.atomic.AtomicLong;
+
+class IncompleteHeaderGuardTest {
+
+    private static final String MANY_HEADERS = "POST / HTTP/1.1\r\n" + "a:b\r\n".repeat(500);
+
+    private final AtomicLong totalBytes = new AtomicLong();
+
+    private EmbeddedChannel connect(String... reads) {
+        EmbeddedChannel channel = new EmbeddedChannel();
+        channel.pipeline().addLast(RequestHeaderTimeout.DECODER, new HttpRequestDecoder());
+        new IncompleteHeaderGuard(totalBytes, 100_000).install(channel.pipeline());
+        for (String read : reads) {
+            channel.writeInbound(Unpooled.copiedBuffer(read, StandardCharsets.US_ASCII));
+        }
+        channel.releaseInbound();
+        return channel;
+    }
+
+    @Test
+    void onlyLargeIncompleteHeadersAreClosedOnceTheBudgetIsUsedUp() {
+        assertThat(connect(MANY_HEADERS).isOpen()).isTrue();
+        long bytes = totalBytes.get();
+
+        assertThat(connect(MANY_HEADERS).isOpen()).isFalse();
+        assertThat(connect(MANY_HEADERS + "Content-Length: 1\r\n\r\n").isOpen()).isFalse();
+        assertThat(connect(MANY_HEADERS + "\r\n").isOpen()).isTrue();
+        assertThat(totalBytes).hasValue(bytes);
+
+        String slowBody = "POST / HTTP/1.1\r\nContent-Length: 90000\r\n\r\n" + "\n".repeat(50_000);
+        assertThat(connect(slowBody, "\n").isOpen()).isTrue();
+    }
+
+    @Test
+    void aCompleteRequestReleasesTheBudget() {
+        assertThat(connect(MANY_HEADERS, "Content-Length: 1\r\n\r\n", "x").isOpen()).isTrue();
+
+        assertThat(totalBytes).hasValue(0);
+    }
+}
