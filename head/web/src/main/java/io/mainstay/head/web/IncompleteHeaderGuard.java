@@ -7,18 +7,16 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.LastHttpContent;
 
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Bounds the heap that the headers of incomplete requests take. 32 KiB of short headers take about
 /// 1 MiB once decoded.
 ///
 /// A connection that exceeds its allowance while the shared budget is used up is closed. A request
-/// that is complete at the end of a read is never counted.
+/// that is complete at the end of a read takes nothing from the budget.
 ///
 /// Confined to the connection's event loop.
 final class IncompleteHeaderGuard extends ChannelInboundHandlerAdapter {
@@ -33,9 +31,9 @@ final class IncompleteHeaderGuard extends ChannelInboundHandlerAdapter {
     private final AtomicLong totalBytes;
     private final long maxTotalBytes;
 
-    /// The request whose headers are complete and whose body is not.
-    private @Nullable HttpRequest request;
-
+    private boolean isInBody;
+    private boolean hasRequestLine;
+    private boolean isLineEmpty;
     private long estimatedBytes;
     private long reservedBytes;
 
@@ -54,43 +52,52 @@ final class IncompleteHeaderGuard extends ChannelInboundHandlerAdapter {
         pipeline.addAfter(RequestHeaderTimeout.DECODER, "header-end", new DecodedMessageObserver());
     }
 
+    /// Checks the bytes before they are decoded, because a closed connection keeps its headers until
+    /// the event loop has read from all other connections.
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        if (request == null && message instanceof ByteBuf bytes) {
-            bytes.forEachByte(
-                    value -> {
-                        estimatedBytes += value == '\n' ? BYTES_PER_HEADER : 1;
-                        return true;
-                    });
+        if (!isInBody && message instanceof ByteBuf bytes) {
+            bytes.forEachByte(this::count);
+            if (estimatedBytes > ALLOWANCE_BYTES && totalBytes.get() > maxTotalBytes) {
+                bytes.release();
+                close(context);
+                return;
+            }
         }
         context.fireChannelRead(message);
     }
 
-    @Override
-    public void channelReadComplete(ChannelHandlerContext context) {
-        if (request != null && estimatedBytes == 0) {
-            estimatedBytes = estimate(request);
+    /// Returns `false` at the empty line that ends the headers.
+    private boolean count(byte value) {
+        if (value != '\n') {
+            estimatedBytes++;
+            isLineEmpty &= value == '\r';
+            hasRequestLine |= value > ' ';
+            return true;
         }
-        if (estimatedBytes != reservedBytes && context.channel().isActive()) {
-            long total = totalBytes.addAndGet(estimatedBytes - reservedBytes);
-            reservedBytes = estimatedBytes;
-            if (total > maxTotalBytes && reservedBytes > ALLOWANCE_BYTES) {
-                LOG.info(
-                        "Closed connection from {}: the headers of all incomplete requests may take {} bytes",
-                        context.channel().remoteAddress(),
-                        maxTotalBytes);
-                context.close();
-            }
-        }
-        context.fireChannelReadComplete();
+        boolean isEnd = isLineEmpty && hasRequestLine;
+        estimatedBytes += BYTES_PER_HEADER;
+        isLineEmpty = true;
+        return !isEnd;
     }
 
-    private static long estimate(HttpRequest request) {
-        long bytes = request.uri().length();
-        for (Map.Entry<String, String> header : request.headers()) {
-            bytes += BYTES_PER_HEADER + header.getKey().length() + header.getValue().length();
+    private void close(ChannelHandlerContext context) {
+        if (context.channel().isActive()) {
+            LOG.info(
+                    "Closed connection from {}: the headers of all incomplete requests may take {} bytes",
+                    context.channel().remoteAddress(),
+                    maxTotalBytes);
+            context.close();
         }
-        return bytes;
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        if (estimatedBytes != reservedBytes && context.channel().isActive()) {
+            totalBytes.addAndGet(estimatedBytes - reservedBytes);
+            reservedBytes = estimatedBytes;
+        }
+        context.fireChannelReadComplete();
     }
 
     @Override
@@ -104,14 +111,13 @@ final class IncompleteHeaderGuard extends ChannelInboundHandlerAdapter {
     private final class DecodedMessageObserver extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
-            if (message instanceof HttpRequest decoded) {
-                // The bytes that were counted may include a part of the body.
-                estimatedBytes = 0;
-                request = decoded;
+            if (message instanceof HttpRequest) {
+                isInBody = true;
             }
             if (message instanceof LastHttpContent) {
                 estimatedBytes = 0;
-                request = null;
+                isInBody = false;
+                hasRequestLine = false;
             }
             context.fireChannelRead(message);
         }

@@ -78,7 +78,11 @@ public final class RequestBodyReader {
         private final Vertx vertx = Vertx.currentContext().owner();
         private long timer;
 
-        Collector(HttpServerRequest request, int maxBytes, RequestBodyBudget budget, Handler<byte[]> onBody) {
+        Collector(
+                HttpServerRequest request,
+                int maxBytes,
+                RequestBodyBudget budget,
+                Handler<byte[]> onBody) {
             this.request = request;
             this.maxBytes = maxBytes;
             this.budget = budget;
@@ -86,8 +90,7 @@ public final class RequestBodyReader {
         }
 
         void start() {
-            request.exceptionHandler(
-error -> discard());
+            request.exceptionHandler(error -> discard());
             request.handler(this::onChunk);
             request.endHandler(ended -> onEnd());
             timer = vertx.setTimer(BODY_TIMEOUT_MS, late -> onTimeout());

@@ -29,13 +29,13 @@ class IncompleteHeaderGuardTest {
     }
 
     @Test
-    void onlyLargeIncompleteHeadersAreClosedOnceTheBudgetIsUsedUp() {
+    void onlyConnectionsWithLargeHeadersAreClosedOnceTheBudgetIsUsedUp() {
         assertThat(connect(MANY_HEADERS).isOpen()).isTrue();
+        assertThat(connect(MANY_HEADERS + "Content-Length: 1\r\n\r\n").isOpen()).isTrue();
         long bytes = totalBytes.get();
 
         assertThat(connect(MANY_HEADERS).isOpen()).isFalse();
-        assertThat(connect(MANY_HEADERS + "Content-Length: 1\r\n\r\n").isOpen()).isFalse();
-        assertThat(connect(MANY_HEADERS + "\r\n").isOpen()).isTrue();
+        assertThat(connect("\r\n\r\n" + MANY_HEADERS).isOpen()).isFalse();
         assertThat(totalBytes).hasValue(bytes);
 
         String slowBody = "POST / HTTP/1.1\r\nContent-Length: 90000\r\n\r\n" + "\n".repeat(50_000);
