@@ -164,7 +164,7 @@ public final class ServerOptions {
         return name.equals(passwordOwner) ? password : null;
     }
 
-    private static URI parseAddress(String server) {
+    static URI parseAddress(String server) {
         String text = server.endsWith("/") ? server.substring(0, server.length() - 1) : server;
         try {
             URI address = URI.create(text.contains("://") ? text : "http://" + text);

@@ -19,6 +19,13 @@ class CliParsersFuzzTest {
     }
 
     @Test
+    void serverAddresses() throws Exception {
+        Fuzzer.ofText("node-1:8700", "https://[::1]:8700/", "http://10.0.0.1/a%20b")
+                .rejectingWith(CliException.class)
+                .run(1_000, input -> ServerOptions.parseAddress(new String(input, UTF_8)));
+    }
+
+    @Test
     void json() throws Exception {
         Fuzzer.ofText("{\"a\":[1,-2.5e3,true,null,{\"b\":\"\\u00e9\"}]}")
                 .rejectingWith(CliException.class)

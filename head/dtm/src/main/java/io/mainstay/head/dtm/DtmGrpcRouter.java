@@ -7,6 +7,7 @@ import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.web.HttpAuthGate;
 import io.mainstay.head.web.HttpResponses;
 import io.mainstay.head.web.RequestBodyReader;
+import io.mainstay.head.web.UnauthenticatedCallGuard;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
@@ -37,6 +38,7 @@ final class DtmGrpcRouter implements Handler<HttpServerRequest> {
 
     private final Map<String, Method> methods;
     private final HttpAuthGate gate;
+    private final UnauthenticatedCallGuard guard = new UnauthenticatedCallGuard();
     private final int maxBytes;
 
     DtmGrpcRouter(
@@ -100,6 +102,9 @@ final class DtmGrpcRouter implements Handler<HttpServerRequest> {
             HttpResponses.reject(request, 505, "This port accepts only gRPC over HTTP/2.");
             return;
         }
+        if (!guard.admit(request)) {
+            return;
+        }
         String path = String.valueOf(request.path());
         Method method =
                 path.startsWith(SERVICE) ? methods.get(path.substring(SERVICE.length())) : null;
@@ -112,6 +117,7 @@ final class DtmGrpcRouter implements Handler<HttpServerRequest> {
     }
 
     private void dispatch(HttpServerRequest request, Method method, Principal principal) {
+        guard.onLogin(request);
         if (!Authorizer.authorize(principal, method.action(), DtmRoute.transactionsOf(principal))
                 .isAllowed()) {
             DtmGrpcExchange.sendError(

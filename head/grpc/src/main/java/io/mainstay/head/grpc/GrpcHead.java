@@ -5,6 +5,7 @@ import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyServerBuilder;
 import io.mainstay.head.base.Authenticator;
@@ -69,6 +70,11 @@ public final class GrpcHead implements Head {
                 });
     }
 
+    private static final Status TOO_MANY_PENDING_HELLOS =
+            Status.UNAVAILABLE.withDescription(
+                    "%d streams are waiting for their Hello frame. Retry later."
+                            .formatted(GrpcLimits.MAX_PENDING_HELLOS));
+
     private static final Duration TICK = Duration.ofMillis(100);
 
     /// Idle connections are pinged at this interval, so that half-open ones get closed.
@@ -112,6 +118,10 @@ public final class GrpcHead implements Head {
                     @Override
                     public ServerCall.Listener<ClientFrame> startCall(
                             ServerCall<ClientFrame, byte[]> call, Metadata headers) {
+                        if (pending.isFull()) {
+                            call.close(TOO_MANY_PENDING_HELLOS, new Metadata());
+                            return new ServerCall.Listener<>() {};
+                        }
                         call.sendHeaders(new Metadata());
                         RegistryStream stream = new RegistryStream(shared, call, headers);
                         HelloSizeTracer.onExceeded(stream::rejectLargeHello);

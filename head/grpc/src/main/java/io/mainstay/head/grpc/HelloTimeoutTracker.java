@@ -19,6 +19,10 @@ final class HelloTimeoutTracker {
         openedAt.put(stream, clock.nanoTime());
     }
 
+    boolean isFull() {
+        return openedAt.size() >= GrpcLimits.MAX_PENDING_HELLOS;
+    }
+
     void remove(RegistryStream stream) {
         openedAt.remove(stream);
     }
