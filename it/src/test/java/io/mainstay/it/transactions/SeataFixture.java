@@ -176,7 +176,9 @@ public final class SeataFixture implements AutoCloseable {
         try (HttpClient client = HttpClient.newHttpClient()) {
             HttpResponse<String> response =
                     client.send(request, HttpResponse.BodyHandlers.ofString());
-            assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+            assertThat(response.statusCode())
+                    .as(() -> response.body() + "\nThe application's log:\n" + log())
+                    .isEqualTo(200);
             return response.body();
         }
     }

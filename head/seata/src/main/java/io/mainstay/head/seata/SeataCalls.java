@@ -13,6 +13,9 @@ import io.mainstay.transactions.api.TransactionOutcome.Reason;
 import io.mainstay.transactions.api.TransactionPolicy;
 import io.mainstay.transactions.api.TransactionStatus;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,6 +27,8 @@ import java.util.function.Consumer;
 
 /// Handles the requests of Seata clients. Thread-safe; responses are delivered on any thread.
 final class SeataCalls {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SeataCalls.class);
 
     /// A commit or rollback gets a response within this time, even if it has not finished. Clients
     /// time out after 30 s.
@@ -195,6 +200,10 @@ final class SeataCalls {
                         done.accept(outcome);
                     } else if (clock.nanoTime() - deadlineNanos >= 0
                             || client.loop().isShutdown()) {
+                        LOG.warn(
+                                "Closing the Seata connection from {}, because its request kept failing: {}",
+                                client.address(),
+                                problem(outcome));
                         client.disconnect().run();
                     } else {
                         var _ =
