@@ -162,7 +162,7 @@ public final class LoginThrottle {
     }
 
     /// Repeats an attempt once a second while its result is [AuthResult.Unavailable]. Many clients
-    /// take any failed login for a wrong password, and give up.
+    /// take any failed login for a wrong password, and do not retry.
     void retryWhileUnavailable(Verification attempt, Consumer<AuthResult> done) {
         retryWhileUnavailable(MAX_WAITS, Runnable::run, attempt, done);
     }

@@ -68,7 +68,7 @@ final class SaslHandler {
         record Failure(String message) implements Step {}
 
         /// The credentials cannot be verified now. The client is disconnected and so retries,
-        /// whereas the Java client gives up after an error response.
+        /// whereas the Java client does not retry after an error response.
         record Busy() implements Step {}
     }
 
