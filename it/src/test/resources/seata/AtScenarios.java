@@ -60,6 +60,16 @@ public class AtScenarios {
         return end(begin(inserts), how);
     }
 
+    /** Works for 8 s, and takes 9 s to roll back. */
+    public String insertSlowly(String how) throws Exception {
+        Callable<?> insert =
+                () -> {
+                    database.update("insert into slow (id) values (?)", 1);
+                    return database.queryForList("select sleep(8)");
+                };
+        return end(begin(insert), how);
+    }
+
     public String updateOneRow(String how) throws Exception {
         return end(
                 begin(() -> database.update("update stock set amount = amount + 1 where id = 1")),

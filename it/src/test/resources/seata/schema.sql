@@ -1,6 +1,8 @@
 create table stock (id int primary key, amount int not null);
 insert into stock values (1, 0), (2, 0);
 create table sold (id int primary key);
+create table slow (id int primary key);
+create trigger slow_delete before delete on slow for each row do sleep(9);
 create table wide (id varchar(64) primary key, amount int not null);
 insert into wide select concat('row-', md5(seq)), 0 from seq_1_to_8000;
 create table events (id int auto_increment primary key, saga text, event text, xid text);

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -100,6 +101,19 @@ class SeataClientTest {
         assertThat(SeataFixture.awaitStatus(node, xid, "failed"))
                 .contains("\"branches\":210", "\"mode\":\"at\"");
         assertThat(seata.sql("select id from sold")).isEmpty();
+    }
+
+    /// The rollback postpones the client's next heartbeat beyond its own read timeout.
+    @Test
+    @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+    void aSlowRollbackAfterSlowWorkGetsItsResponse() throws Exception {
+        // Requests of the sagas would keep the connection busy.
+        SeataFixture.awaitStatus(node, seata.sagaXid("hangs"), "failed");
+        SeataFixture.awaitStatus(node, seata.sagaXid("hangsForward"), "succeeded");
+        Result result = seata.run("at/insertSlowly?rollback");
+        assertThat(result.end()).isIn("Rollbacked", "RollbackRetrying");
+        SeataFixture.awaitStatus(node, result.xid(), "failed");
+        assertThat(seata.sql("select id from slow")).isEmpty();
     }
 
     @Test

@@ -212,7 +212,10 @@ public final class SeataWireClient implements AutoCloseable {
     private Frame receive() throws IOException {
         DataInputStream in = new DataInputStream(socket.getInputStream());
         byte[] header = new byte[HEADER_BYTES];
-        in.readFully(header);
+        // Skips heartbeats, which have no body.
+        do {
+            in.readFully(header);
+        } while (ByteBuffer.wrap(header).getInt(3) == HEADER_BYTES);
         byte[] body = in.readNBytes(ByteBuffer.wrap(header).getInt(3) - HEADER_BYTES);
         DataInputStream fields = new DataInputStream(new ByteArrayInputStream(body));
         return new Frame(ByteBuffer.wrap(header).getInt(12), fields.readShort(), fields);

@@ -95,7 +95,11 @@ final class RawSeataClient implements AutoCloseable {
                                 .put(bytes.toByteArray())
                                 .array());
         DataInputStream in = new DataInputStream(socket.getInputStream());
-        int responseLength = ByteBuffer.wrap(in.readNBytes(HEADER_BYTES)).getInt(3);
+        int responseLength;
+        // Skips heartbeats, which have no body.
+        do {
+            responseLength = ByteBuffer.wrap(in.readNBytes(HEADER_BYTES)).getInt(3);
+        } while (responseLength == HEADER_BYTES);
         DataInputStream response =
                 new DataInputStream(
                         new ByteArrayInputStream(in.readNBytes(responseLength - HEADER_BYTES)));

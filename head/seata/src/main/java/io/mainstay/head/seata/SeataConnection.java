@@ -95,7 +95,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
 
     @Override
     public void addHandlers(ChannelPipeline pipeline) {
-        pipeline.addLast(this);
+        pipeline.addLast(new SeataKeepAlive(() -> inFlightBytes > 0), this);
     }
 
     @Override
