@@ -1,5 +1,7 @@
 package io.mainstay.kernel.rpc;
 
+import io.mainstay.kernel.peer.PeerCallException;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,6 +73,29 @@ public final class PeerRpc {
     ///     not support the method, or exceeds the method's timeout
     public <Q, A> void call(
             int node, RpcMethod<Q, A> method, Q request, Consumer<Optional<A>> done) {
+        call(
+                node,
+                method,
+                request,
+                response -> done.accept(Optional.ofNullable(response)),
+                _ -> done.accept(Optional.empty()));
+    }
+
+    /// What is known about a request without a response.
+    public enum Failure {
+        /// The request did not reach the node.
+        NOT_SENT,
+        /// The node may have executed the request.
+        NO_RESPONSE
+    }
+
+    /// Calls exactly one of `done` and `failed`, on any thread.
+    public <Q, A> void call(
+            int node,
+            RpcMethod<Q, A> method,
+            Q request,
+            Consumer<A> done,
+            Consumer<Failure> failed) {
         ByteBuffer bytes = method.requestCodec().write(request);
         ByteBuffer frame =
                 ByteBuffer.allocate(Integer.BYTES + bytes.remaining())
@@ -79,7 +104,7 @@ public final class PeerRpc {
                         .flip();
         boolean isLocal = node == transport.self();
         if (frame.remaining() > MAX_BYTES || !(isLocal || transport.others().contains(node))) {
-            done.accept(Optional.empty());
+            failed.accept(Failure.NOT_SENT);
             return;
         }
         CompletionStage<ByteBuffer> response =
@@ -87,8 +112,15 @@ public final class PeerRpc {
                         ? onRequest(node, frame)
                         : transport.call(node, frame, Duration.ofMillis(method.timeoutMs()));
         response.thenApply(method.responseCodec()::read)
-                .handle((result, failure) -> Optional.ofNullable(failure == null ? result : null))
-                .thenAccept(done)
+                .handle(
+                        (result, failure) -> {
+                            if (failure == null) {
+                                done.accept(result);
+                            } else {
+                                failed.accept(classify(failure));
+                            }
+                            return true;
+                        })
                 .exceptionally(
                         error -> {
                             LOG.error(
@@ -97,6 +129,13 @@ public final class PeerRpc {
                                     error);
                             return null;
                         });
+    }
+
+    private static Failure classify(Throwable failure) {
+        return failure.getCause() instanceof PeerCallException cause
+                        && cause.reason() == PeerCallException.Reason.UNREACHABLE
+                ? Failure.NOT_SENT
+                : Failure.NO_RESPONSE;
     }
 
     /// Sends the request to every node, including this one.

@@ -1,28 +1,23 @@
 package io.mainstay.kernel.runtime;
 
 import io.mainstay.kernel.group.GroupInfo;
-import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.ProposalOutcome.Reason;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
-import io.mainstay.platform.Clock;
 
 import java.nio.ByteBuffer;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/// Sends writes and reads to replicas on other nodes. Thread-safe.
+/// Sends one attempt of a request to another node with a replica of its raft group. Thread-safe.
 ///
-/// The receiving replica forwards a write to its leader, so the write survives a leader change. A
-/// write is sent again only if the node responded that it did not execute it. Without a response
-/// its result is unknown.
+/// The receiving replica forwards a write to its leader, so the write survives a leader change.
+/// The result is `Unknown` if the request was sent and no response came. It is rejected with
+/// [Reason#NOT_LEADER] if no node executed it, but one may soon; [RequestRetrier] retries then.
 final class RemoteReplicas {
 
     /// Longer than a replica waits for the result of a forwarded proposal.
-    private static final long TIMEOUT_MS = 12_000;
-
-    private static final int MAX_ATTEMPTS = 3;
+    static final long TIMEOUT_MS = 12_000;
 
     /// Leaves room for the headers of a request or a response.
     static final int MAX_PAYLOAD_BYTES = PeerRpc.MAX_BYTES - 64;
@@ -41,34 +36,13 @@ final class RemoteReplicas {
 
     private final PeerRpc rpc;
     private final ReplicaLocator locator;
+    private final LargeResponses largeResponses;
     private final AtomicLong pendingBytes = new AtomicLong();
 
-    RemoteReplicas(PeerRpc rpc, Clock clock) {
+    RemoteReplicas(PeerRpc rpc, ReplicaLocator locator, LargeResponses largeResponses) {
         this.rpc = rpc;
-        this.locator = new ReplicaLocator(rpc, clock);
-    }
-
-    void write(
-            int group,
-            MachineId machine,
-            EncodedCommand command,
-            Consumer<Result<ByteBuffer>> done) {
-        byte[] bytes = toArray(command.bytes());
-        send(
-                new ServiceRequest.Write(
-                        group, machine.number(), command.level(), command.freesSpace(), bytes),
-                bytes.length,
-                done);
-    }
-
-    void read(
-            int group,
-            MachineId machine,
-            int query,
-            ByteBuffer request,
-            Consumer<Result<ByteBuffer>> done) {
-        byte[] bytes = toArray(request);
-        send(new ServiceRequest.Read(group, machine.number(), query, bytes), bytes.length, done);
+        this.locator = locator;
+        this.largeResponses = largeResponses;
     }
 
     static byte[] toArray(ByteBuffer buffer) {
@@ -77,7 +51,17 @@ final class RemoteReplicas {
         return bytes;
     }
 
-    private void send(ServiceRequest request, int bytes, Consumer<Result<ByteBuffer>> done) {
+    <A> void send(
+            ServiceRequest request,
+            long timeoutMs,
+            RpcMethod.Codec<A> replyCodec,
+            Consumer<Result<A>> done) {
+        int bytes =
+                switch (request) {
+                    case ServiceRequest.Write write -> write.command().length;
+                    case ServiceRequest.Read read -> read.request().length;
+                    case ServiceRequest.Call call -> call.request().length;
+                };
         if (bytes > MAX_PAYLOAD_BYTES) {
             done.accept(
                     new Result.Rejected<>(
@@ -90,7 +74,7 @@ final class RemoteReplicas {
         Consumer<Result<ByteBuffer>> releasing =
                 result -> {
                     pendingBytes.addAndGet(-weight);
-                    done.accept(result);
+                    done.accept(decode(result, replyCodec));
                 };
         if (pendingBytes.addAndGet(weight) > MAX_PENDING_BYTES) {
             releasing.accept(
@@ -99,66 +83,70 @@ final class RemoteReplicas {
                             "Request rejected: more than %d bytes of requests to other nodes are pending; retry."
                                     .formatted(MAX_PENDING_BYTES)));
         } else {
-            attempt(request, 1, releasing);
+            locator.locate(request.group(), node -> sendTo(node, request, timeoutMs, releasing));
         }
     }
 
-    private void attempt(ServiceRequest request, int attempt, Consumer<Result<ByteBuffer>> done) {
-        locator.locate(
-                request.group(),
-                node -> {
-                    if (node == ReplicaLocator.NO_NODE) {
-                        done.accept(noReplica(request));
-                    } else {
-                        rpc.call(
-                                node,
-                                CALL,
-                                request,
-                                response -> onResponse(request, attempt, node, response, done));
-                    }
+    private static <A> Result<A> decode(Result<ByteBuffer> reply, RpcMethod.Codec<A> codec) {
+        try {
+            return reply.map(codec::read);
+        } catch (RuntimeException unreadable) {
+            return new Result.Unknown<>(
+                    "The request was executed, but its response is unreadable: " + unreadable);
+        }
+    }
+
+    private void sendTo(
+            int node, ServiceRequest request, long timeoutMs, Consumer<Result<ByteBuffer>> done) {
+        if (node == ReplicaLocator.NO_NODE) {
+            done.accept(LeaderCalls.notLeader(request.group()));
+            return;
+        }
+        rpc.call(
+                node,
+                new RpcMethod<>(
+                        CALL.number(), timeoutMs, CALL.requestCodec(), CALL.responseCodec()),
+                request,
+                response -> onResponse(request, node, response, done),
+                failure -> {
+                    locator.forget(request.group(), node);
+                    done.accept(
+                            failure == PeerRpc.Failure.NOT_SENT
+                                    ? LeaderCalls.notLeader(request.group())
+                                    : noResponse(request, node));
                 });
     }
 
     private void onResponse(
             ServiceRequest request,
-            int attempt,
             int node,
-            Optional<ServiceResponse> response,
+            ServiceResponse response,
             Consumer<Result<ByteBuffer>> done) {
-        if (!(response.orElse(null) instanceof ServiceResponse.Applied)) {
+        if (!(response instanceof ServiceResponse.Applied
+                || response instanceof ServiceResponse.Large)) {
             locator.forget(request.group(), node);
         }
-        switch (response.orElseGet(() -> withoutResponse(request, node))) {
+        switch (response) {
             case ServiceResponse.Applied(byte[] reply) ->
                     done.accept(new Result.Applied<>(ByteBuffer.wrap(reply)));
+            case ServiceResponse.Large large ->
+                    largeResponses.fetch(
+                            node,
+                            large,
+                            reply -> done.accept(new Result.Applied<>(reply)),
+                            () -> done.accept(noResponse(request, node)));
             case ServiceResponse.Rejected(Reason reason, String message) ->
                     done.accept(new Result.Rejected<>(reason, message));
             case ServiceResponse.Unknown(String message) ->
                     done.accept(new Result.Unknown<>(message));
-            case ServiceResponse.NotServed _ -> {
-                if (attempt < MAX_ATTEMPTS) {
-                    attempt(request, attempt + 1, done);
-                } else {
-                    done.accept(noReplica(request));
-                }
-            }
+            case ServiceResponse.NotServed _ -> done.accept(LeaderCalls.notLeader(request.group()));
         }
     }
 
-    private ServiceResponse withoutResponse(ServiceRequest request, int node) {
-        String message =
+    private Result<ByteBuffer> noResponse(ServiceRequest request, int node) {
+        return new Result.Unknown<>(
                 "No response from %s, which hosts raft group %s"
-                        .formatted(rpc.transport().displayName(node), nameOf(request));
-        return request instanceof ServiceRequest.Write
-                ? new ServiceResponse.Unknown(message)
-                : new ServiceResponse.Rejected(Reason.UNAVAILABLE, message);
-    }
-
-    private static Result<ByteBuffer> noReplica(ServiceRequest request) {
-        return new Result.Rejected<>(
-                Reason.UNAVAILABLE,
-                "Raft group %s has no replica on this node, and no other node can serve it now; retry later"
-                        .formatted(nameOf(request)));
+                        .formatted(rpc.transport().displayName(node), nameOf(request)));
     }
 
     private static String nameOf(ServiceRequest request) {

@@ -29,7 +29,7 @@ final class ReplicaLocator {
 
     /// The state of a node's replica of a group. The numbers are sent to other nodes.
     enum Presence implements NumberedEnum {
-        /// No replica, or one that has not heard from a leader recently.
+        /// No voting replica, or one that has not heard from a leader recently.
         NONE(0),
         FOLLOWER(1),
         LEADER(2);
@@ -83,9 +83,11 @@ final class ReplicaLocator {
         if (replica == null || !replica.hasLiveLeader()) {
             return Presence.NONE;
         }
-        return replica.status().role() == RaftGroup.Role.LEADER
-                ? Presence.LEADER
-                : Presence.FOLLOWER;
+        return switch (replica.status().role()) {
+            case LEADER -> Presence.LEADER;
+            case FOLLOWER -> Presence.FOLLOWER;
+            case CANDIDATE, OBSERVER, FENCED, STARTING -> Presence.NONE;
+        };
     }
 
     /// @param done receives a node id or [#NO_NODE], on any thread

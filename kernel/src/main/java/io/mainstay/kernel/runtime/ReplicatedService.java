@@ -231,6 +231,18 @@ public final class ReplicatedService<M extends StateMachine<?, R>, R> implements
         return replicas.get(group);
     }
 
+    /// Like [#local], but null for a replica that is [not serving][ServiceRuntime#isServing].
+    public @Nullable Replica<M, R> serving(int group) {
+        Replica<M, R> replica = replicas.get(group);
+        ServiceRuntime started = runtime;
+        return replica != null
+                        && (replica.isLeader()
+                                || started == null
+                                || started.isServing(replica.group()))
+                ? replica
+                : null;
+    }
+
     /// Returns a live view of this node's replicas, ordered by group id.
     public Collection<Replica<M, R>> locals() {
         return Collections.unmodifiableCollection(replicas.values());
@@ -251,27 +263,46 @@ public final class ReplicatedService<M extends StateMachine<?, R>, R> implements
     }
 
     /// Writes a client's command to a group. `done` is called once, on any thread. If the group has
-    /// a local replica, its views include the change by then.
+    /// had a [#serving] replica, its views include the change by then.
     public void write(int group, EncodedCommand command, Consumer<Result<R>> done) {
-        Replica<M, R> replica = replicas.get(group);
         ServiceRuntime started = runtime;
         Codec<R> codec = replyCodec;
+        Replica<M, R> replica = codec == null ? local(group) : serving(group);
         if (replica != null) {
             replica.write(command, done);
         } else if (started == null || codec == null) {
             done.accept(notHosted(group));
         } else {
-            started.remote()
-                    .write(group, id, command, reply -> done.accept(decodeReply(reply, codec)));
-        }
-    }
-
-    private Result<R> decodeReply(Result<ByteBuffer> reply, Codec<R> codec) {
-        try {
-            return reply.map(codec::read);
-        } catch (RuntimeException unreadable) {
-            return new Result.Unknown<>(
-                    "The write was applied, but its reply is unreadable: " + unreadable);
+            ServiceRequest request =
+                    new ServiceRequest.Write(
+                            group,
+                            id.number(),
+                            command.level(),
+                            command.freesSpace(),
+                            RemoteReplicas.toArray(command.bytes()));
+            started.retrier()
+                    .run(
+                            RequestRetrier.MAX_WAIT_MS,
+                            false,
+                            attempted -> {
+                                Replica<M, R> arrived = serving(group);
+                                if (arrived != null) {
+                                    arrived.write(
+                                            new EncodedCommand(
+                                                    command.level(),
+                                                    command.bytes().duplicate(),
+                                                    command.freesSpace()),
+                                            attempted);
+                                } else {
+                                    started.remote()
+                                            .send(
+                                                    request,
+                                                    RemoteReplicas.TIMEOUT_MS,
+                                                    codec,
+                                                    attempted);
+                                }
+                            },
+                            done);
         }
     }
 
@@ -282,65 +313,61 @@ public final class ReplicatedService<M extends StateMachine<?, R>, R> implements
                 "query %d of %s is not declared",
                 query.number(),
                 id);
-        Replica<M, R> replica = replicas.get(group);
         ServiceRuntime started = runtime;
-        if (replica != null) {
-            replica.read(machine -> query.handler().apply(machine, request), done);
-        } else if (started == null) {
+        if (started == null) {
             done.accept(notHosted(group));
-        } else {
-            started.remote()
-                    .read(
-                            group,
-                            id,
-                            query.number(),
-                            query.requestCodec().write(request),
-                            response ->
-                                    done.accept(decodeResponse(response, query.responseCodec())));
+            return;
         }
-    }
-
-    private static <A> Result<A> decodeResponse(Result<ByteBuffer> response, Codec<A> codec) {
-        try {
-            return response.map(codec::read);
-        } catch (RuntimeException unreadable) {
-            return new Result.Rejected<>(
-                    ProposalOutcome.Reason.UNAVAILABLE,
-                    "The response is unreadable: " + unreadable);
-        }
-    }
-
-    /// Reads from each of the [#dataGroups]. The result has one response per group, in no
-    /// particular order, or the failure of any group.
-    public <Q, A> void readAll(Query<M, Q, A> query, Q request, Consumer<Result<List<A>>> done) {
-        List<Integer> groups = dataGroups();
-        List<Result<A>> results = new ArrayList<>();
-        for (int group : groups) {
-            read(
-                    group,
-                    query,
-                    request,
-                    result -> {
-                        synchronized (results) {
-                            results.add(result);
-                            if (results.size() < groups.size()) {
-                                return;
+        started.retrier()
+                .run(
+                        RequestRetrier.MAX_WAIT_MS,
+                        true,
+                        attempted -> {
+                            Replica<M, R> replica = serving(group);
+                            if (replica != null) {
+                                readAt(
+                                        replica,
+                                        machine -> query.handler().apply(machine, request),
+                                        attempted);
+                            } else {
+                                byte[] bytes =
+                                        RemoteReplicas.toArray(query.requestCodec().write(request));
+                                started.remote()
+                                        .send(
+                                                new ServiceRequest.Read(
+                                                        group, id.number(), query.number(), bytes),
+                                                RemoteReplicas.TIMEOUT_MS,
+                                                query.responseCodec(),
+                                                attempted);
                             }
-                        }
-                        done.accept(combine(results));
-                    });
-        }
+                        },
+                        done);
     }
 
-    private static <A> Result<List<A>> combine(List<Result<A>> results) {
-        List<A> values = new ArrayList<>();
-        for (Result<A> result : results) {
-            if (!(result instanceof Result.Applied<A>(A value))) {
-                return result.map(List::of);
-            }
-            values.add(value);
-        }
-        return new Result.Applied<>(values);
+    /// A read that fails because the replica has left is retried elsewhere.
+    private <A> void readAt(Replica<M, R> replica, Function<M, A> query, Consumer<Result<A>> done) {
+        replica.read(
+                query,
+                result ->
+                        done.accept(
+                                result instanceof Result.Rejected && serving(replica.id()) == null
+                                        ? LeaderCalls.notLeader(replica.id())
+                                        : result));
+    }
+
+    /// Reads from each of these groups.
+    public <Q, A> void gather(
+            Collection<Integer> groups,
+            Query<M, Q, A> query,
+            Q request,
+            Consumer<GroupResponses<A>> done) {
+        GroupResponses.gather(
+                groups, (group, responded) -> read(group, query, request, responded), done);
+    }
+
+    /// Reads from each of the [#dataGroups], and fails if any does.
+    public <Q, A> void readAll(Query<M, Q, A> query, Q request, Consumer<Result<List<A>>> done) {
+        gather(dataGroups(), query, request, responses -> done.accept(responses.all()));
     }
 
     private static <T> Result<T> notHosted(int group) {
@@ -354,25 +381,11 @@ public final class ReplicatedService<M extends StateMachine<?, R>, R> implements
         return id;
     }
 
-    /// Serves a request of another node.
-    ///
-    /// @return false if it was not executed, because this node cannot serve it
-    boolean serve(ServiceRequest request, Consumer<Result<ByteBuffer>> done) {
-        Replica<M, R> replica = replicas.get(request.group());
-        if (replica == null) {
-            return false;
-        }
-        return switch (request) {
-            case ServiceRequest.Write write -> serveWrite(replica, write, done);
-            case ServiceRequest.Read read ->
-                    serveRead(replica, queries.get(read.query()), read, done);
-        };
-    }
-
-    private boolean serveWrite(
-            Replica<M, R> replica, ServiceRequest.Write write, Consumer<Result<ByteBuffer>> done) {
+    /// Serves a write of another node, or returns false.
+    boolean serveWrite(ServiceRequest.Write write, Consumer<Result<ByteBuffer>> done) {
+        Replica<M, R> replica = serving(write.group());
         Codec<R> codec = replyCodec;
-        if (codec == null) {
+        if (replica == null || codec == null) {
             return false;
         }
         replica.write(
@@ -380,6 +393,12 @@ public final class ReplicatedService<M extends StateMachine<?, R>, R> implements
                         write.level(), ByteBuffer.wrap(write.command()), write.freesSpace()),
                 reply -> done.accept(reply.map(codec::write)));
         return true;
+    }
+
+    /// Serves a read of another node, or returns false.
+    boolean serveRead(ServiceRequest.Read read, Consumer<Result<ByteBuffer>> done) {
+        Replica<M, R> replica = serving(read.group());
+        return replica != null && serveRead(replica, queries.get(read.query()), read, done);
     }
 
     private <Q, A> boolean serveRead(
@@ -391,7 +410,8 @@ public final class ReplicatedService<M extends StateMachine<?, R>, R> implements
             return false;
         }
         Q request = query.requestCodec().read(ByteBuffer.wrap(read.request()));
-        replica.read(
+        readAt(
+                replica,
                 machine -> query.responseCodec().write(query.handler().apply(machine, request)),
                 done);
         return true;

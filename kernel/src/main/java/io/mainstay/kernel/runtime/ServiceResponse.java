@@ -13,6 +13,7 @@ import io.mainstay.kernel.rpc.RpcMethod.Codec;
 /// 2 rejected   | reason | message
 /// 3 unknown    | message
 /// 4 not served
+/// 5 large      | id | bytes
 /// ```
 @SuppressWarnings("ArrayRecordComponent")
 sealed interface ServiceResponse {
@@ -26,6 +27,9 @@ sealed interface ServiceResponse {
     /// The node did not execute the request, usually because it has no replica; another may.
     record NotServed() implements ServiceResponse {}
 
+    /// The request was applied, and its reply must be fetched; see [LargeResponses].
+    record Large(long id, int bytes) implements ServiceResponse {}
+
     Codec<ServiceResponse> CODEC = Codec.ofFields(ServiceResponse::write, ServiceResponse::read);
 
     private static void write(FieldWriter out, ServiceResponse response) {
@@ -35,6 +39,7 @@ sealed interface ServiceResponse {
                     out.number(2).number(reason.number()).text(message);
             case Unknown(String message) -> out.number(3).text(message);
             case NotServed _ -> out.number(4);
+            case Large(long id, int bytes) -> out.number(5).number(id).number(bytes);
         }
     }
 
@@ -45,6 +50,7 @@ sealed interface ServiceResponse {
             case 2 -> new Rejected(NumberedEnum.of(Reason.class, (int) in.number()), in.text());
             case 3 -> new Unknown(in.text());
             case 4 -> new NotServed();
+            case 5 -> new Large(in.number(), (int) in.number());
             default -> throw new IllegalArgumentException("unknown service response type " + kind);
         };
     }

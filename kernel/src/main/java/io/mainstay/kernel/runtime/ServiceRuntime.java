@@ -1,9 +1,7 @@
 package io.mainstay.kernel.runtime;
 
 import io.mainstay.common.Check;
-import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
-import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.ReplicaListener;
@@ -30,7 +28,11 @@ public final class ServiceRuntime implements AutoCloseable {
     private final Consumer<ReplicaListener> replicaSource;
     private final IntSupplier dataGroups;
     private final ServiceTimers timers;
+    private final RpcTransport transport;
     private final RemoteReplicas remote;
+    private final LargeResponses largeResponses;
+    private final RequestRetrier retrier;
+    private final LeaderCalls leaderCalls;
     private final Scope scope = new Scope();
 
     /// By state machine number.
@@ -50,7 +52,14 @@ public final class ServiceRuntime implements AutoCloseable {
         this.replicaSource = replicaSource;
         this.dataGroups = dataGroups;
         this.timers = new ServiceTimers(clock, TICK);
-        this.remote = new RemoteReplicas(rpc, clock);
+        this.transport = rpc.transport();
+        this.largeResponses = new LargeResponses(rpc, clock);
+        this.remote = new RemoteReplicas(rpc, new ReplicaLocator(rpc, clock), largeResponses);
+        this.retrier = new RequestRetrier(clock);
+        this.leaderCalls = new LeaderCalls(hosted, remote, retrier);
+        scope.add(retrier::close);
+        every(TICK, retrier::tick);
+        every(Duration.ofSeconds(1), largeResponses::expire);
         replicaSource.accept(
                 new ReplicaListener() {
                     @Override
@@ -95,36 +104,46 @@ public final class ServiceRuntime implements AutoCloseable {
         scope.add(timers.every(period, task));
     }
 
+    public LeaderCalls leaderCalls() {
+        return leaderCalls;
+    }
+
+    /// Whether requests should use this local replica. A replica of a data group that is not a voter
+    /// is still catching up, or is about to be removed.
+    public boolean isServing(RaftGroup replica) {
+        return !replica.info().isData()
+                || (!replica.isRemoved() && replica.status().voters().contains(transport.self()))
+                || transport.others().isEmpty();
+    }
+
     private void serve(ServiceRequest request, Consumer<ServiceResponse> done) {
-        ReplicatedService<?, ?> service = services.get(request.machine());
-        if (service == null
-                || !service.serve(request, result -> done.accept(responseTo(request, result)))) {
+        Consumer<Result<ByteBuffer>> respond = result -> done.accept(responseOf(result));
+        boolean served =
+                switch (request) {
+                    case ServiceRequest.Write write ->
+                            services.get(write.machine()) instanceof ReplicatedService<?, ?> service
+                                    && service.serveWrite(write, respond);
+                    case ServiceRequest.Read read ->
+                            services.get(read.machine()) instanceof ReplicatedService<?, ?> service
+                                    && service.serveRead(read, respond);
+                    case ServiceRequest.Call call -> leaderCalls.onCall(call, respond);
+                };
+        if (!served) {
             done.accept(new ServiceResponse.NotServed());
         }
     }
 
-    private static ServiceResponse responseTo(ServiceRequest request, Result<ByteBuffer> result) {
+    private ServiceResponse responseOf(Result<ByteBuffer> result) {
         return switch (result) {
-            case Result.Applied<ByteBuffer>(ByteBuffer reply) ->
-                    reply.remaining() > RemoteReplicas.MAX_PAYLOAD_BYTES
-                            ? tooLarge(request, reply.remaining())
-                            : new ServiceResponse.Applied(RemoteReplicas.toArray(reply));
+            case Result.Applied<ByteBuffer>(ByteBuffer reply) -> largeResponses.responseWith(reply);
             case Result.Rejected<ByteBuffer>(var reason, String message) ->
                     new ServiceResponse.Rejected(reason, message);
             case Result.Unknown<ByteBuffer>(String message) -> new ServiceResponse.Unknown(message);
         };
     }
 
-    private static ServiceResponse tooLarge(ServiceRequest request, int bytes) {
-        String message =
-                "The response of %d bytes exceeds the limit of %d between nodes; connect to a node with a replica of raft group %s"
-                        .formatted(
-                                bytes,
-                                RemoteReplicas.MAX_PAYLOAD_BYTES,
-                                GroupInfo.of(request.group()).name());
-        return request instanceof ServiceRequest.Write
-                ? new ServiceResponse.Unknown(message)
-                : new ServiceResponse.Rejected(ProposalOutcome.Reason.UNAVAILABLE, message);
+    RequestRetrier retrier() {
+        return retrier;
     }
 
     void register(ReplicatedService<?, ?> service, ReplicaListener listener) {
