@@ -16,7 +16,7 @@ public final class JoinSettings {
     ///
     /// @param inviter a node of the cluster, or a standalone node
     /// @param address the `host:port` at which the new node reaches the inviter
-    public static String[] request(NodeProcess inviter, String address)
+    public static String[] request(TestNode inviter, String address)
             throws IOException, InterruptedException {
         TestHttp.Response response =
                 TestHttp.call(

@@ -101,6 +101,10 @@ public interface RaftGroup {
 
     GroupStatus status();
 
+    default ReplicaSize size() {
+        return new ReplicaSize();
+    }
+
     /// Returns the acknowledgements that this replica received as the leader.
     default FollowerAcks followerAcks() {
         return new FollowerAcks();

@@ -65,6 +65,8 @@ public record RpcMethod<Q, A>(
         public static final int LOG_NAMESPACE_GROUPS = 90;
         public static final int LOG_NAMESPACE_END = 91;
 
+        public static final int DIRECTORY_REPORT = 110;
+
         public static final int SERVICE_RESPONSE_CHUNK = 120;
 
         private Numbers() {}

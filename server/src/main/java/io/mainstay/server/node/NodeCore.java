@@ -25,6 +25,7 @@ import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.PeerCalls;
+import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.PeerRpcTransport;
 import io.mainstay.kernel.runtime.ServiceRuntime;
@@ -237,6 +238,15 @@ public record NodeCore(
                                 CallKind.RPC,
                                 groups.nodeId(),
                                 () -> cluster.members().byNode().keySet())));
+        GroupDirectory directory =
+                new GroupDirectory(
+                        services.get(PeerRpc.class),
+                        platform.clock(),
+                        platform.disk(),
+                        cluster::isReachable,
+                        () -> placement.placement().level() >= FormatLevel.V0_3);
+        groups.addReplicaListener(directory);
+        services.register(GroupDirectory.class, directory);
         ServiceRuntime runtime =
                 new ServiceRuntime(
                         groups::addReplicaListener,
@@ -244,6 +254,7 @@ public record NodeCore(
                         services.get(PeerRpc.class),
                         platform.clock());
         services.register(ServiceRuntime.class, runtime);
+        runtime.every(ServiceRuntime.TICK, directory::tick);
         for (Domain domain : domains) {
             progress.step("starting " + domain.name());
             parts.add(domain);

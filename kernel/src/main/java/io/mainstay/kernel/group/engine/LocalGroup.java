@@ -16,6 +16,7 @@ import io.mainstay.kernel.group.ProposalOutcome.Reason;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.group.ReplicaProgress;
+import io.mainstay.kernel.group.ReplicaSize;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.payload.ChunkJoiningPayloadStore;
 import io.mainstay.kernel.group.payload.JournalPayloadStore;
@@ -114,6 +115,7 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     final Map<Integer, Long> fetchedAt = new ConcurrentHashMap<>();
 
     final FollowerAcks acks = new FollowerAcks();
+    private final ReplicaSize size = new ReplicaSize();
 
     /// Set when payloads were released and the driver has not yet released their journal records.
     final AtomicBoolean payloadsReleased = new AtomicBoolean();
@@ -387,6 +389,11 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     @Override
     public List<ReplicaProgress> followers() {
         return followers;
+    }
+
+    @Override
+    public ReplicaSize size() {
+        return size;
     }
 
     @Override

@@ -359,6 +359,7 @@ public final class SnapshotFetcher {
         if (!response.hasRemaining()) {
             enterStage(Stage.OUTDATED, 0);
         } else {
+            group.size().onFetched(response.remaining());
             then.accept(response);
         }
     }

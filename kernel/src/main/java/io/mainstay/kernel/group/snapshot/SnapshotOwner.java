@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group.snapshot;
 
+import io.mainstay.kernel.group.ReplicaSize;
 import io.mainstay.kernel.group.replica.GroupContext;
 import io.mainstay.kernel.group.replica.GroupExecutor;
 import io.mainstay.kernel.group.replica.GroupFence;
@@ -9,4 +10,6 @@ public interface SnapshotOwner extends GroupContext, GroupExecutor, GroupFence {
 
     /// Returns the first offset that the replica's latest durable snapshot does not contain.
     long snapshotOffset();
+
+    ReplicaSize size();
 }

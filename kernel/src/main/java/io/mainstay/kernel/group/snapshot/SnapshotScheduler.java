@@ -47,6 +47,8 @@ public final class SnapshotScheduler {
     /// ...or for this many intervals.
     private static final long MAX_INTERVALS = 120;
 
+    private static final long SIZE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final SnapshotOwner group;
     private final JournalRaftLog log;
     private final StateMachineSet machines;
@@ -64,6 +66,7 @@ public final class SnapshotScheduler {
     private long retainedPayloadBytes;
 
     private long snapshotNanos;
+    private long sizeSampledAt;
 
     /// The offset of the last written snapshot if the engine has not confirmed it yet, or -1.
     private long unconfirmedSnapshot = -1;
@@ -101,12 +104,14 @@ public final class SnapshotScheduler {
         this.threads = threads;
         this.wake = wake;
         this.snapshotNanos = group.clock().nanoTime();
+        this.sizeSampledAt = snapshotNanos;
     }
 
     /// Called after the state machines were restored from a snapshot of the given size.
     public void onRestored(long bytes) {
         retainedPayloadBytes = machines.livePayloadBytes();
         stateBytes = bytes;
+        group.size().setStoredBytes(stateBytes + retainedPayloadBytes);
         bytesSinceSnapshot = 0;
     }
 
@@ -138,6 +143,9 @@ public final class SnapshotScheduler {
             int lastEpoch,
             long lastTimeMs,
             long entryBytes) {
+        if (!stopped && !group.isFenced()) {
+            sampleSize();
+        }
         if (unconfirmedSnapshot >= 0 && group.snapshotOffset() >= unconfirmedSnapshot) {
             unconfirmedSnapshot = -1;
             payloads.onSnapshotDurable(unconfirmedBytes);
@@ -192,6 +200,14 @@ public final class SnapshotScheduler {
         return complete(
                 started,
                 () -> snapshots.writeState(id, lastTimeMs, entryBytes, machines::snapshot));
+    }
+
+    private void sampleSize() {
+        long now = group.clock().nanoTime();
+        if (now - sizeSampledAt >= SIZE_INTERVAL_NANOS) {
+            sizeSampledAt = now;
+            group.size().setStoredBytes(stateBytes + machines.livePayloadBytes());
+        }
     }
 
     /// Whether the snapshot interval triggers a snapshot. A snapshot shortens the next start and

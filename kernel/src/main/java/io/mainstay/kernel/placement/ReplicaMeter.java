@@ -1,0 +1,55 @@
+package io.mainstay.kernel.placement;
+
+import io.mainstay.kernel.group.RaftGroup;
+
+/// Measures the write rate of a local replica, and the bytes that it copies before it votes. One
+/// thread at a time samples, and any thread reads.
+final class ReplicaMeter {
+
+    /// The time constant of the exponential moving average.
+    private static final double AVERAGE_SECONDS = 10;
+
+    private final RaftGroup replica;
+    private long sampledAt;
+    private long receivedBytes;
+    private boolean hasVoted;
+    private volatile double bytesPerSecond;
+
+    ReplicaMeter(RaftGroup replica, long nowNanos) {
+        this.replica = replica;
+        this.sampledAt = nowNanos;
+        this.hasVoted = isVoter();
+        this.receivedBytes = hasVoted ? report().receivedBytes() : 0;
+    }
+
+    /// Returns the bytes that a new data replica has copied since the previous sample. They are no
+    /// client load, so the write rate excludes them.
+    long sample(long nowNanos) {
+        double seconds = (nowNanos - sampledAt) / 1e9;
+        if (seconds <= 0) {
+            return 0;
+        }
+        long received = report().receivedBytes();
+        // A rebuild resets the count.
+        long added = Math.max(0, received - receivedBytes);
+        sampledAt = nowNanos;
+        receivedBytes = received;
+        if (!hasVoted && replica.info().isData()) {
+            hasVoted = isVoter();
+            return added;
+        }
+        double previous = bytesPerSecond;
+        bytesPerSecond =
+                previous + (added / seconds - previous) * Math.min(1, seconds / AVERAGE_SECONDS);
+        return 0;
+    }
+
+    private boolean isVoter() {
+        RaftGroup.Role role = replica.status().role();
+        return role == RaftGroup.Role.LEADER || role == RaftGroup.Role.FOLLOWER;
+    }
+
+    ReplicaReport report() {
+        return ReplicaReport.of(replica, Math.round(bytesPerSecond));
+    }
+}
