@@ -18,9 +18,11 @@ public final class SlotMap {
     static final int BYTES = SLOTS * Integer.BYTES;
 
     private final int[] groupOfSlot;
+    private final int groupCount;
 
     private SlotMap(int[] groupOfSlot) {
         this.groupOfSlot = groupOfSlot;
+        this.groupCount = (int) Arrays.stream(groupOfSlot).distinct().count();
     }
 
     /// Spreads the slots evenly over the first data groups.
@@ -74,7 +76,7 @@ public final class SlotMap {
 
     /// Returns the number of raft groups that have slots.
     public int groups() {
-        return (int) Arrays.stream(groupOfSlot).distinct().count();
+        return groupCount;
     }
 
     /// Writes the group of each slot as four bytes.

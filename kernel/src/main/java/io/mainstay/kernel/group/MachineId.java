@@ -45,6 +45,8 @@ public enum MachineId {
     MESSAGE_TOPICS(21, FormatLevel.TOOLS),
     /// Discrepancies between services and the transaction log; in the first data group.
     FINDINGS(22, FormatLevel.TOOLS),
+    /// The intended placement of the data groups; in `meta`.
+    DATA_GROUPS(23, FormatLevel.V0_3),
     /// A state machine for tests and benchmarks, which counts and records its commands.
     PROBE(127, FormatLevel.FIRST);
 

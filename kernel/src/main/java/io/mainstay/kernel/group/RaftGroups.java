@@ -292,6 +292,11 @@ public final class RaftGroups implements AutoCloseable {
         hosted.limitFormatLevel(level);
     }
 
+    /// Like [#limitFormatLevel], for `meta` alone, until that method is called.
+    public void limitMetaFormatLevel(IntSupplier level) {
+        hosted.get(meta().id()).group().limitFormatLevel(level);
+    }
+
     /// Multiplies the election and heartbeat timeouts by `factor`.
     public void setTimeoutFactor(int factor) {
         wiring.timeoutFactor = factor;

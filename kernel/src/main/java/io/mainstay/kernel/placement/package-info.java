@@ -1,4 +1,5 @@
-/// The placement of data groups on nodes: what is intended, and what the nodes report.
+/// Where the data groups are: the intended placement in `meta`, and each node's knowledge of the
+/// actual one. Start with [DataGroups].
 @NullMarked
 package io.mainstay.kernel.placement;
 

@@ -25,7 +25,10 @@ import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.PeerCalls;
+import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.kernel.placement.DataGroupsMachine;
 import io.mainstay.kernel.placement.GroupDirectory;
+import io.mainstay.kernel.placement.GroupProvisioner;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.PeerRpcTransport;
 import io.mainstay.kernel.runtime.ServiceRuntime;
@@ -47,6 +50,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -168,9 +172,16 @@ public record NodeCore(
                 new PlacementMachine(
                         Placement.initial(
                                 effectiveConfig.dataGroups(), effectiveConfig.serviceGroups()));
+        DataGroupsMachine dataGroups =
+                new DataGroupsMachine(() -> placement.applied().queues().groups());
+        services.register(DataGroupsMachine.class, dataGroups);
+        services.register(
+                GroupProvisioner.class,
+                _ -> CompletableFuture.completedFuture(DataGroups.DEFAULT_FACTOR));
         AtomicReference<RaftGroups> opened = new AtomicReference<>();
         DomainContext context =
-                new DomainContext(config.values(), platform, services, placement, opened::get);
+                new DomainContext(
+                        config.values(), platform, services, placement, dataGroups, opened::get);
         List<Domain> domains = new ArrayList<>();
         for (DomainFactory factory : config.modules().domains()) {
             domains.add(factory.open(context));
@@ -180,10 +191,17 @@ public record NodeCore(
                         effectiveConfig,
                         platform,
                         journal,
-                        group -> machines(group, placement, cluster, domains),
+                        group ->
+                                machines(
+                                        group,
+                                        List.of(placement, cluster.machine(), dataGroups),
+                                        domains),
                         movedState(domains),
                         cluster.link());
         opened.set(groups);
+        // Until `meta` is replayed its level may be too low for the state of the other groups.
+        groups.limitMetaFormatLevel(
+                () -> Math.max(FormatLevel.TOOLS, placement.placement().level()));
         parts.add(groups);
         cluster.connect(groups);
         groups.setCommitDelay(
@@ -267,14 +285,10 @@ public record NodeCore(
     }
 
     private static List<StateMachine<?, ?>> machines(
-            GroupInfo group,
-            PlacementMachine placement,
-            ClusterManager cluster,
-            List<Domain> domains) {
+            GroupInfo group, List<StateMachine<?, ?>> kernelMachines, List<Domain> domains) {
         List<StateMachine<?, ?>> machines = new ArrayList<>();
         if (group.kind() == GroupKind.META) {
-            machines.add(placement);
-            machines.add(cluster.machine());
+            machines.addAll(kernelMachines);
         }
         domains.forEach(domain -> machines.addAll(domain.machines(group)));
         return machines;

@@ -19,6 +19,8 @@ import io.mainstay.kernel.cluster.Placement;
 import io.mainstay.kernel.cluster.PlacementCommand;
 import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.cluster.SlotMap;
+import io.mainstay.kernel.placement.DataGroupCommand;
+import io.mainstay.kernel.placement.DataGroupsMachine;
 import io.mainstay.messaging.queue.command.QueueCommand;
 import io.mainstay.messaging.queue.command.QueueCommandCodec;
 import io.mainstay.messaging.queue.state.QueueMachine;
@@ -77,6 +79,16 @@ final class MachineCatalog {
                             MemberCommand.class,
                             MemberCommand::encode,
                             MemberCommand::level),
+                    GoldenMachine.of(
+                                    () -> new DataGroupsMachine(() -> 2),
+                                    DataGroupCommand.class,
+                                    DataGroupCommand::encode,
+                                    _ -> DataGroupCommand.LEVEL)
+                            .withExamples(
+                                    List.of(
+                                            new DataGroupCommand.Adopt(1, 0, List.of(1, 2, 3), 2),
+                                            new DataGroupCommand.Assign(1, 1, List.of(1, 2, 4), 4),
+                                            new DataGroupCommand.Create(3, 1, List.of(4), 4))),
                     GoldenMachine.of(
                                     AccessMachine::new,
                                     AccessCommand.class,

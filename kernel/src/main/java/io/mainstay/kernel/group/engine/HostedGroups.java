@@ -38,6 +38,7 @@ public final class HostedGroups {
     /// See [io.mainstay.kernel.group.RaftGroups#limitFormatLevel].
     public void limitFormatLevel(IntSupplier level) {
         formatLevel = level;
+        all.forEach(runner -> runner.group().limitFormatLevel(this::formatLevel));
     }
 
     int formatLevel() {

@@ -520,7 +520,7 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     }
 
     /// See [io.mainstay.kernel.group.RaftGroups#limitFormatLevel].
-    void limitFormatLevel(IntSupplier level) {
+    public void limitFormatLevel(IntSupplier level) {
         maxFormatLevel = level;
     }
 

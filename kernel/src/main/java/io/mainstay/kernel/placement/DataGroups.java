@@ -1,0 +1,126 @@
+package io.mainstay.kernel.placement;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.IntToLongFunction;
+
+/// The data groups of the cluster and their intended placement, as stored in `meta`. Immutable.
+///
+/// @param byId all groups, including those that are not [active][DataGroup#isActive]
+/// @param initialCount the number of groups that the cluster was bootstrapped with. They have the
+///     lowest ids and the factor 3, and only they hold hash-routed names
+/// @param lastId the highest id ever used; an id is never used twice
+/// @param minFactor the lowest replication factor of a new queue or topic
+/// @param requestedFactors the factors for which groups were requested
+/// @param acceptsReplicas the setting `cluster.replicas` of each node that has reported it
+public record DataGroups(
+        SortedMap<Integer, DataGroup> byId,
+        int initialCount,
+        int lastId,
+        int minFactor,
+        Set<Integer> requestedFactors,
+        Map<Integer, Boolean> acceptsReplicas) {
+    public static final int DEFAULT_FACTOR = 3;
+    public static final int MAX_FACTOR = 5;
+
+    public DataGroups {
+        byId = Collections.unmodifiableSortedMap(new TreeMap<>(byId));
+        requestedFactors = Collections.unmodifiableSet(new TreeSet<>(requestedFactors));
+        acceptsReplicas = Collections.unmodifiableMap(new TreeMap<>(acceptsReplicas));
+    }
+
+    /// Returns the groups of a cluster that has recorded no placement.
+    public static DataGroups initial(int count) {
+        return new DataGroupsMachine(() -> count).applied();
+    }
+
+    public @Nullable DataGroup find(int id) {
+        return byId.get(id);
+    }
+
+    /// Returns the ids of the active groups, which are all that hold data, in order.
+    public List<Integer> ids() {
+        return byId.values().stream().filter(DataGroup::isActive).map(DataGroup::id).toList();
+    }
+
+    /// Returns the active groups with this replication factor, ordered by id.
+    public List<DataGroup> withFactor(int factor) {
+        return byId.values().stream()
+                .filter(group -> group.isActive() && group.factor() == factor)
+                .toList();
+    }
+
+    /// Returns the replication factor for a client's request: rounded up to 1, 3 or 5, and at least
+    /// [#minFactor].
+    ///
+    /// @param requested 0 or less for the default; more than 5 gives 5
+    public int effectiveFactor(int requested) {
+        int wanted = requested <= 0 ? DEFAULT_FACTOR : requested;
+        return Math.min(MAX_FACTOR, Math.max(minFactor, wanted) | 1);
+    }
+
+    /// Whether every group is adopted, and none is being created or moved.
+    public boolean isSettled() {
+        return byId.values().stream().allMatch(group -> group.isAdopted() && !group.moving());
+    }
+
+    /// Chooses the groups for a new queue, or for new partitions of one topic: different leaders
+    /// first, then the least loaded groups, then the least loaded nodes.
+    ///
+    /// State machines call this while they apply a command, so its results are part of format
+    /// level 5 and must not change.
+    ///
+    /// @param load returns the number of queues or partitions in a group
+    /// @param seed breaks ties, such as the slot of the name
+    /// @return `count` group ids, which may repeat; empty if no active group has this factor
+    public List<Integer> choose(int factor, int count, IntToLongFunction load, int seed) {
+        List<DataGroup> candidates = new ArrayList<>(withFactor(factor));
+        if (candidates.isEmpty()) {
+            return List.of();
+        }
+        Collections.rotate(candidates, -Math.floorMod(seed, candidates.size()));
+        Loads loads = new Loads();
+        candidates.forEach(group -> loads.add(group, load.applyAsLong(group.id())));
+        Map<Integer, Integer> chosenByLeader = new HashMap<>();
+        Comparator<DataGroup> order =
+                Comparator.<DataGroup>comparingInt(
+                                group -> chosenByLeader.getOrDefault(group.leader(), 0))
+                        .thenComparingLong(group -> loads.byGroup.getOrDefault(group.id(), 0L))
+                        .thenComparingLong(group -> loads.byLeader.getOrDefault(group.leader(), 0L))
+                        .thenComparingLong(loads::ofReplicas);
+        List<Integer> chosen = new ArrayList<>();
+        while (chosen.size() < count) {
+            DataGroup best = Collections.min(candidates, order);
+            chosen.add(best.id());
+            chosenByLeader.merge(best.leader(), 1, Integer::sum);
+            loads.add(best, 1);
+        }
+        return chosen;
+    }
+
+    private static final class Loads {
+        final Map<Integer, Long> byGroup = new HashMap<>();
+        final Map<Integer, Long> byLeader = new HashMap<>();
+        final Map<Integer, Long> byNode = new HashMap<>();
+
+        void add(DataGroup group, long load) {
+            byGroup.merge(group.id(), load, Long::sum);
+            byLeader.merge(group.leader(), load, Long::sum);
+            group.replicas().forEach(node -> byNode.merge(node, load, Long::sum));
+        }
+
+        long ofReplicas(DataGroup group) {
+            return group.replicas().stream().mapToLong(node -> byNode.getOrDefault(node, 0L)).sum();
+        }
+    }
+}
