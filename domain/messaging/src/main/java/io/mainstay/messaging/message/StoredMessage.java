@@ -94,4 +94,14 @@ public final class StoredMessage {
     private String readString(int position, int length) {
         return StandardCharsets.UTF_8.decode(bytes.slice(position, length)).toString();
     }
+
+    /// Decodes [#properties], which were validated when the message was published.
+    public MessageProperties decodeProperties() {
+        try {
+            return MessageProperties.of(properties());
+        } catch (FieldTableException cause) {
+            throw new IllegalStateException(
+                    "Cannot decode the properties of a stored message", cause);
+        }
+    }
 }

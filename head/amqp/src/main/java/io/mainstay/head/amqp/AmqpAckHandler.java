@@ -7,6 +7,7 @@ import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.client.UnackedDeliveryTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -114,7 +115,7 @@ final class AmqpAckHandler {
     private void settle(long tag, boolean multiple, Settlement settlement) throws AmqpException {
         if (transactions.isSelected()) {
             transactions.checkCapacity();
-            table.remove(
+            remove(
                     tag,
                     multiple,
                     (removedTag, source, sequence) -> {
@@ -132,7 +133,7 @@ final class AmqpAckHandler {
     }
 
     private void settleNow(long tag, boolean multiple, Settlement settlement) throws AmqpException {
-        table.remove(
+        remove(
                 tag,
                 multiple,
                 (removedTag, source, sequence) -> {
@@ -164,6 +165,15 @@ final class AmqpAckHandler {
                             settlement);
         }
         getBatches.clear();
+    }
+
+    private void remove(long tag, boolean multiple, UnackedDeliveryTable.RemovalListener listener)
+            throws AmqpException {
+        if (!table.remove(tag, multiple, listener)) {
+            throw new AmqpException(
+                    ReplyCode.PRECONDITION_FAILED,
+                    "unknown delivery tag " + Long.toUnsignedString(tag));
+        }
     }
 
     private void addToBatch(Object source, long sequence, Settlement settlement) {

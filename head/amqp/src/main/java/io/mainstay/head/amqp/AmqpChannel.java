@@ -293,7 +293,7 @@ final class AmqpChannel {
     /// @param id the id of the requesting method
     void changeTopology(int id, TopologyChange change, Continuation<TopologyOutcome.Done> then)
             throws AmqpException {
-        connection.authorizer().checkTopicRoutes(change);
+        connection.permissions().checkTopicRoutes(change);
         pause();
         connection
                 .topology()
@@ -337,7 +337,7 @@ final class AmqpChannel {
     /// Closes the channel with 403 if it has a consumer that the user may no longer run.
     void recheckConsumers() {
         // A deleted user's whole connection is closed, with RabbitMQ's message.
-        if (!connection.authorizer().userExists()) {
+        if (!connection.user().exists()) {
             return;
         }
         try {
@@ -371,7 +371,7 @@ final class AmqpChannel {
             return;
         }
         closed = true;
-        connection.shared().quotas().releaseChannel(connection.peer().user());
+        connection.client().releaseChannel();
         connection
                 .shared()
                 .messaging()

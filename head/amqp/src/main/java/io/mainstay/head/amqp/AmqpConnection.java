@@ -526,9 +526,7 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter
     }
 
     void closeIfNetworkRuleRemoved() {
-        if (running != null
-                && phase == Phase.RUNNING
-                && running.authorizer().isRevokedNetworkClient()) {
+        if (running != null && phase == Phase.RUNNING && running.user().isRevokedNetworkClient()) {
             close(
                     ReplyCode.CONNECTION_FORCED,
                     "CONNECTION_FORCED - access without credentials was closed for this network",

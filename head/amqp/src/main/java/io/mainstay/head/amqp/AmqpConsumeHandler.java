@@ -12,6 +12,8 @@ import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.api.TopologyView.Operation;
+import io.mainstay.messaging.client.ChannelWindow;
+import io.mainstay.messaging.client.ClientPermissions;
 import io.mainstay.messaging.message.StoredMessage;
 import io.mainstay.platform.Secrets;
 
@@ -47,10 +49,7 @@ final class AmqpConsumeHandler {
         this.channel = channel;
         this.queues = queues;
         this.ackHandler = ackHandler;
-        this.window =
-                new ChannelWindow(
-                        channel.connection().window(),
-                        channel.connection().shared().unackedLimit());
+        this.window = channel.connection().client().newChannelWindow();
     }
 
     void qos(AmqpMethod.BasicQos qos) throws AmqpException {
@@ -88,9 +87,9 @@ final class AmqpConsumeHandler {
             consumeReplies(consume, tag);
             return;
         }
-        channel.connection().authorizer().checkQueue(Operation.READ, name);
+        channel.connection().permissions().checkQueue(Operation.READ, name);
         QueueView queue = queues.requireAccessibleQueue(name);
-        channel.connection().authorizer().checkTopicStream(queue);
+        channel.connection().permissions().checkTopicStream(queue);
         int priority = ConsumerArguments.priority(queue, consume.arguments());
         ConsumerArguments.checkFailover(queue, consume.arguments());
         ConsumerArguments.checkStream(queue, consume.noAck(), prefetch, consume.arguments());
@@ -130,10 +129,10 @@ final class AmqpConsumeHandler {
 
     /// Repeats the permission checks of `basic.consume` for the running consumers.
     void checkPermissions() throws AmqpException {
-        AmqpAuthorizer authorizer = channel.connection().authorizer();
+        ClientPermissions<AmqpException> permissions = channel.connection().permissions();
         for (ChannelConsumer consumer : consumers.values()) {
-            authorizer.checkQueue(Operation.READ, consumer.queue().name());
-            authorizer.checkTopicStream(consumer.queue());
+            permissions.checkQueue(Operation.READ, consumer.queue().name());
+            permissions.checkTopicStream(consumer.queue());
         }
     }
 
@@ -180,7 +179,7 @@ final class AmqpConsumeHandler {
 
     void get(AmqpMethod.BasicGet get) throws AmqpException {
         String name = queues.resolveName(get.queue());
-        channel.connection().authorizer().checkQueue(Operation.READ, name);
+        channel.connection().permissions().checkQueue(Operation.READ, name);
         QueueView queue = queues.requireAccessibleQueue(name);
         if (queue.type() == QueueView.Type.STREAM) {
             throw AmqpResourceNames.unsupportedByStreams("basic.get", queue);

@@ -9,8 +9,6 @@ import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.head.base.CertificateName;
 import io.mainstay.head.base.ClientLogin;
 import io.mainstay.head.tcp.TcpServer;
-import io.mainstay.messaging.api.TopologyView;
-import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.message.FieldTable;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -268,20 +266,7 @@ final class AmqpHandshake {
     }
 
     private void tryOpen(String vhost) throws AmqpException {
-        TopologyView topology = shared.messaging().topology().view();
-        VhostView current = topology.vhost(vhost);
-        if (current == null) {
-            throw new AmqpException(ReplyCode.NOT_ALLOWED, "vhost %s not found".formatted(vhost));
-        }
-        AmqpAuthorizer authorizer =
-                new AmqpAuthorizer(
-                        shared.messaging().topology(), shared.authenticator(), user, vhost);
-        if (!authorizer.canConnect()) {
-            throw new AmqpException(
-                    ReplyCode.NOT_ALLOWED,
-                    "access to vhost '%s' refused for user '%s'".formatted(vhost, user.name()));
-        }
-        shared.quotas().acquireConnection(user.name(), current, topology);
+        AmqpUser current = new AmqpUser(shared.authenticator(), user, vhost);
         Peer peer =
                 new Peer(
                         user.name(),
@@ -291,10 +276,10 @@ final class AmqpHandshake {
                         clientProperties,
                         tuning,
                         shared.clock().wallMs());
-        connection.onOpened(new AmqpOpenConnection(connection, shared, peer, authorizer, login()));
+        connection.onOpened(new AmqpOpenConnection(connection, shared, peer, current, login()));
         // The connection is now registered, so deleting the user or the virtual host closes it. A
         // deletion just before the registration would go unnoticed, so check again.
-        if (!authorizer.userExists()) {
+        if (!current.exists()) {
             connection.close(
                     ReplyCode.CONNECTION_FORCED,
                     "CONNECTION_FORCED - user '%s' is deleted".formatted(user.name()),

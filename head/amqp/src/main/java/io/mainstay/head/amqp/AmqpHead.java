@@ -12,6 +12,7 @@ import io.mainstay.head.tcp.TcpServer;
 import io.mainstay.messaging.api.HalfMessageStore;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.PublishAlarm;
+import io.mainstay.messaging.client.ClientQuotas;
 import io.mainstay.platform.Platform;
 
 import java.time.Duration;
@@ -76,8 +77,7 @@ public final class AmqpHead implements Head {
                         alarm,
                         replies,
                         server::connectionCount,
-                        new NodeUnackedLimit(AmqpLimits.NODE_MAX_UNACKED),
-                        new AmqpConnectionQuotas(config.maxConnections()),
+                        new ClientQuotas(config.maxConnections()),
                         new ConnectionCleanupTracker(),
                         fences,
                         heldMessages);

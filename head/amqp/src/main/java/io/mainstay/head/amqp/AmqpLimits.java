@@ -1,5 +1,7 @@
 package io.mainstay.head.amqp;
 
+import io.mainstay.messaging.client.ConnectionWindow;
+
 /// Limits on input from untrusted clients and on the resources of one connection.
 final class AmqpLimits {
 
@@ -46,13 +48,6 @@ final class AmqpLimits {
     /// Maximum size of the pending publishes of all connections: one eighth of the heap.
     static final long NODE_MAX_PENDING_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
-    /// Heap used by one unacked delivery, in the messaging domain and this package combined.
-    private static final int UNACKED_ENTRY_BYTES = 128;
-
-    /// Maximum number of unacked deliveries of all channels: one sixteenth of the heap.
-    static final long NODE_MAX_UNACKED =
-            Runtime.getRuntime().maxMemory() / 16 / UNACKED_ENTRY_BYTES;
-
     /// Retries before a request for a resource held by another client is rejected, and the delay
     /// before the second retry. A proxy may deliver the next connection before it reports that the
     /// previous one closed.
@@ -70,17 +65,11 @@ final class AmqpLimits {
     /// Interval for rechecking a connection that waits for a queue leader.
     static final long LEADER_CHECK_MS = 500;
 
-    /// Maximum size of a connection's deliveries that are not yet written to the socket.
-    static final long UNWRITTEN_BYTES = 4L << 20;
-
     /// Unread output above which `basic.get` waits, and the interval for rechecking it. Above
-    /// [#UNWRITTEN_BYTES], so that the connection's consumers do not starve it.
-    static final long GET_UNREAD_BYTES = 2 * UNWRITTEN_BYTES;
+    /// [ConnectionWindow#MAX_BYTES], so that the connection's consumers do not starve it.
+    static final long GET_UNREAD_BYTES = 2 * ConnectionWindow.MAX_BYTES;
 
     static final long GET_CHECK_MS = 20;
-
-    /// Bytes counted for a delivery in addition to its body.
-    static final int DELIVERY_OVERHEAD_BYTES = 128;
 
     /// Maximum number of publishes and settlements in one transaction.
     static final int TRANSACTION_ITEMS = 65_536;

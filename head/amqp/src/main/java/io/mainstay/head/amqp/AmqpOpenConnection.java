@@ -10,8 +10,10 @@ import io.mainstay.head.amqp.wire.MethodWriter;
 import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.messaging.api.QueueSession;
-import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.api.VhostView;
+import io.mainstay.messaging.client.ClientPermissions;
+import io.mainstay.messaging.client.ConnectionWindow;
+import io.mainstay.messaging.client.MessagingClient;
 import io.mainstay.platform.Secrets;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.collection.IntObjectHashMap;
@@ -31,7 +33,7 @@ final class AmqpOpenConnection {
     private final AmqpConnection connection;
     private final AmqpSharedState shared;
     private final Peer peer;
-    private final AmqpAuthorizer authorizer;
+    private final AmqpUser user;
     private final AmqpLogin login;
     private final String id;
     private final QueueSession session;
@@ -39,7 +41,7 @@ final class AmqpOpenConnection {
     private final PartialMessageBudget partialMessageBudget;
     private final ConnectionView view;
     private final AmqpTopologyCalls topology;
-    private final ExclusiveQueues exclusiveQueues;
+    private final MessagingClient<AmqpException> client;
     private final PublisherBlocker blocker;
     private final IntObjectMap<AmqpChannel> channels = new IntObjectHashMap<>();
     private final Set<AmqpChannel> dirtyChannels = new LinkedHashSet<>();
@@ -61,25 +63,30 @@ final class AmqpOpenConnection {
             AmqpConnection connection,
             AmqpSharedState shared,
             Peer peer,
-            AmqpAuthorizer authorizer,
-            AmqpLogin login) {
+            AmqpUser user,
+            AmqpLogin login)
+            throws AmqpException {
         this.connection = connection;
         this.shared = shared;
         this.peer = peer;
-        this.authorizer = authorizer;
+        this.user = user;
         this.login = login;
         this.id = shared.config().nodeName() + "." + Secrets.text(12);
         this.view = new ConnectionView(id, connection, peer);
-        this.session =
-                shared.messaging()
-                        .openSession(
-                                connection.transport().context().executor(), view.info().name());
-        this.window = new ConnectionWindow(() -> connection.runOnEventLoop(this::onWindowOpened));
+        this.client =
+                new MessagingClient<>(
+                        shared.messaging(),
+                        shared.quotas(),
+                        new MessagingClient.Identity(id, view.info().name(), user, peer.vhost()),
+                        AmqpTopologyCalls::toAmqpException,
+                        connection.transport().context().executor(),
+                        () -> connection.runOnEventLoop(this::onWindowOpened));
+        this.session = client.session();
+        this.window = client.window();
         this.partialMessageBudget =
                 new PartialMessageBudget(
                         (long) shared.config().messageMaxBytes() * AmqpLimits.MAX_PARTIAL_MESSAGES);
         this.topology = new AmqpTopologyCalls(shared.messaging().topology(), connection);
-        this.exclusiveQueues = new ExclusiveQueues(id, topology);
         this.blocker =
                 new PublisherBlocker(shared.alarm(), out(), peer.supports("connection.blocked"));
         shared.messaging().clients().onOpened(view);
@@ -112,9 +119,8 @@ final class AmqpOpenConnection {
                     "channel number %s is higher than the negotiated channel_max (%s)"
                             .formatted(number, max));
         }
-        shared.quotas().acquireChannel(peer.user(), shared.messaging().topology().view());
+        client.acquireChannel();
         channels.put(number, new AmqpChannel(number, this));
-        shared.messaging().traffic().increment(TrafficCounters.Counter.CHANNELS_OPENED);
         view.channels(List.copyOf(channels.values()));
         out().channelOpenOk(number);
     }
@@ -187,17 +193,11 @@ final class AmqpOpenConnection {
             return;
         }
         released = true;
-        shared.quotas().releaseConnection(peer.user(), peer.vhost());
         for (AmqpChannel channel : channels.values()) {
             channel.shutDown();
         }
-        session.flush();
-        CompletableFuture<Void> requeued = new CompletableFuture<>();
-        CompletableFuture<Void> deleted = new CompletableFuture<>();
-        CompletableFuture.allOf(requeued, deleted).thenRun(() -> cleanupDone.complete(null));
         shared.cleanupTracker().register(cleanupDone);
-        session.close(() -> requeued.complete(null));
-        exclusiveQueues.deleteAll(() -> deleted.complete(null));
+        topology.close(client, () -> cleanupDone.complete(null));
         shared.messaging().clients().onClosed(view);
     }
 
@@ -376,8 +376,12 @@ final class AmqpOpenConnection {
         return peer;
     }
 
-    AmqpAuthorizer authorizer() {
-        return authorizer;
+    AmqpUser user() {
+        return user;
+    }
+
+    ClientPermissions<AmqpException> permissions() {
+        return client.permissions();
     }
 
     String id() {
@@ -400,8 +404,8 @@ final class AmqpOpenConnection {
         return topology;
     }
 
-    ExclusiveQueues exclusiveQueues() {
-        return exclusiveQueues;
+    MessagingClient<AmqpException> client() {
+        return client;
     }
 
     /// Runs the action after `waitMs`, once the connections closed by then have released their

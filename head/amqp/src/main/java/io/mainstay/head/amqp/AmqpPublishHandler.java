@@ -11,6 +11,7 @@ import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.VhostView;
+import io.mainstay.messaging.client.ClientPermissions;
 
 import org.jspecify.annotations.Nullable;
 
@@ -157,8 +158,8 @@ final class AmqpPublishHandler implements PublishListener {
 
     private ExchangeView resolveExchange(VhostView vhost, BasicPublish publish)
             throws AmqpException {
-        AmqpAuthorizer authorizer = channel.connection().authorizer();
-        authorizer.checkExchange(Operation.WRITE, publish.exchange());
+        ClientPermissions<AmqpException> permissions = channel.connection().permissions();
+        permissions.checkExchange(Operation.WRITE, publish.exchange());
         ExchangeView exchange = AmqpResourceNames.requireExchange(vhost, publish.exchange());
         if (exchange.internal()) {
             throw new AmqpException(
@@ -166,7 +167,7 @@ final class AmqpPublishHandler implements PublishListener {
                     "cannot publish to internal exchange '%s' in vhost '%s'"
                             .formatted(exchange.name(), vhost.name()));
         }
-        authorizer.checkTopic(Operation.WRITE, exchange, publish.routingKey());
+        permissions.checkTopic(Operation.WRITE, exchange, publish.routingKey());
         return exchange;
     }
 
@@ -180,7 +181,7 @@ final class AmqpPublishHandler implements PublishListener {
             vhost.route(exchange, routingKeys, content, targets);
         }
         for (int i = 0; i < targets.size(); i++) {
-            channel.connection().authorizer().checkPublishTarget(targets.get(i));
+            channel.connection().permissions().checkPublishTarget(targets.get(i));
         }
     }
 

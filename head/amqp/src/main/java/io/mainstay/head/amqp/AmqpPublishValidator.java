@@ -71,7 +71,7 @@ final class AmqpPublishValidator {
                 .shared()
                 .fences()
                 .isHeld(
-                        channel.connection().authorizer().requireHome(),
+                        channel.connection().user().requireHome(),
                         lock,
                         Long.parseLong(text.substring(colon + 1)))) {
             throw new AmqpException(
@@ -99,7 +99,7 @@ final class AmqpPublishValidator {
 
     private void checkUserId(@Nullable String claimed) throws AmqpException {
         String user = channel.connection().peer().user();
-        if (!user.equals(claimed) && !channel.connection().authorizer().canImpersonate()) {
+        if (!user.equals(claimed) && !channel.connection().user().canImpersonate()) {
             throw new AmqpException(
                     ReplyCode.PRECONDITION_FAILED,
                     "user_id property set to '%s' but authenticated user was '%s'"

@@ -5,6 +5,7 @@ import io.mainstay.head.base.Authenticator;
 import io.mainstay.messaging.api.HalfMessageStore;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.PublishAlarm;
+import io.mainstay.messaging.client.ClientQuotas;
 import io.mainstay.platform.Clock;
 
 import java.util.function.IntSupplier;
@@ -20,8 +21,7 @@ record AmqpSharedState(
         PublishAlarm alarm,
         DirectReplyRouter replies,
         IntSupplier openSockets,
-        NodeUnackedLimit unackedLimit,
-        AmqpConnectionQuotas quotas,
+        ClientQuotas quotas,
         ConnectionCleanupTracker cleanupTracker,
         FencingTokenValidator fences,
         HalfMessageStore heldMessages) {}

@@ -6,6 +6,8 @@ import io.mainstay.messaging.api.Topology;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
+import io.mainstay.messaging.client.ClientErrors;
+import io.mainstay.messaging.client.MessagingClient;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,12 +44,11 @@ final class AmqpTopologyCalls {
                 .whenComplete((ignored, error) -> runOnEventLoop("topology refresh", done));
     }
 
-    /// Deletes the exclusive queues of the closed connection. Disables retries, so that this
-    /// remains the connection's last change.
-    void onConnectionClosed(String owner, Runnable done) {
+    /// Closes the client, and then runs `done` on the event loop. Disables retries, so that the
+    /// deletion of its exclusive queues remains the connection's last change.
+    void close(MessagingClient<?> client, Runnable done) {
         closed = true;
-        topology.onConnectionClosed(owner)
-                .whenComplete((outcome, error) -> runOnEventLoop(owner, done));
+        client.close(() -> runOnEventLoop("connection cleanup", done));
     }
 
     private void runOnEventLoop(Object operation, Runnable action) {
@@ -101,5 +102,14 @@ final class AmqpTopologyCalls {
                     case UNAVAILABLE -> ReplyCode.RESOURCE_ERROR;
                 };
         return new AmqpException(code, message, reason == Reason.RESOURCE_LOCKED);
+    }
+
+    static AmqpException toAmqpException(ClientErrors.Kind kind, String message) {
+        return switch (kind) {
+            case VHOST_REFUSED -> new AmqpException(ReplyCode.NOT_ALLOWED, message);
+            case LIMIT_REACHED -> new AmqpException(ReplyCode.NOT_ALLOWED, message, true);
+            case ACCESS_REFUSED -> new AmqpException(ReplyCode.ACCESS_REFUSED, message);
+            case QUEUE_LOCKED -> new AmqpException(ReplyCode.RESOURCE_LOCKED, message, true);
+        };
     }
 }

@@ -10,6 +10,7 @@ import io.mainstay.messaging.api.QueueConsumer;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyOutcome;
+import io.mainstay.messaging.client.ChannelWindow;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.StoredMessage;
 

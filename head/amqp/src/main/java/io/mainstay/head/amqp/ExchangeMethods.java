@@ -7,6 +7,7 @@ import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.VhostView;
+import io.mainstay.messaging.client.ClientPermissions;
 
 /// Handles the methods of the AMQP `exchange` class. Confined to the event loop.
 final class ExchangeMethods {
@@ -27,11 +28,11 @@ final class ExchangeMethods {
             return;
         }
         AmqpResourceNames.checkNotDefaultExchange(name);
-        AmqpAuthorizer authorizer = channel.connection().authorizer();
-        authorizer.checkExchange(Operation.CONFIGURE, name);
+        ClientPermissions<AmqpException> permissions = channel.connection().permissions();
+        permissions.checkExchange(Operation.CONFIGURE, name);
         if (declare.arguments().get("alternate-exchange") instanceof String alternate) {
-            authorizer.checkExchange(Operation.READ, name);
-            authorizer.checkExchange(Operation.WRITE, alternate);
+            permissions.checkExchange(Operation.READ, name);
+            permissions.checkExchange(Operation.WRITE, alternate);
         }
         if (vhost.exchange(name) == null) {
             AmqpResourceNames.checkNotReserved("exchange", name);
@@ -54,7 +55,7 @@ final class ExchangeMethods {
         AmqpResourceNames.checkNotDefaultExchange(name);
         VhostView vhost = channel.connection().vhost();
         AmqpResourceNames.checkNotSystemExchange(vhost, name);
-        channel.connection().authorizer().checkExchange(Operation.CONFIGURE, name);
+        channel.connection().permissions().checkExchange(Operation.CONFIGURE, name);
         if (vhost.exchange(name) == null) {
             sendOk(delete.noWait(), MethodId.EXCHANGE_DELETE_OK);
             return;
@@ -83,9 +84,10 @@ final class ExchangeMethods {
     void unbind(AmqpMethod.ExchangeUnbind unbind) throws AmqpException {
         VhostView vhost = channel.connection().vhost();
         ExchangeView source = vhost.exchange(unbind.source());
-        AmqpAuthorizer authorizer = checkBindPermissions(unbind.destination(), unbind.source());
+        ClientPermissions<AmqpException> permissions =
+                checkBindPermissions(unbind.destination(), unbind.source());
         if (source != null && vhost.exchange(unbind.destination()) != null) {
-            authorizer.checkTopic(Operation.READ, source, unbind.routingKey());
+            permissions.checkTopic(Operation.READ, source, unbind.routingKey());
         }
         channel.changeTopology(
                 MethodId.EXCHANGE_UNBIND,
@@ -102,22 +104,22 @@ final class ExchangeMethods {
     /// @return the name of the virtual host
     private String checkBinding(String destination, String source, String routingKey)
             throws AmqpException {
-        AmqpAuthorizer authorizer = checkBindPermissions(destination, source);
+        ClientPermissions<AmqpException> permissions = checkBindPermissions(destination, source);
         VhostView vhost = channel.connection().vhost();
         ExchangeView exchange = AmqpResourceNames.requireExchange(vhost, source);
         AmqpResourceNames.requireExchange(vhost, destination);
-        authorizer.checkTopic(Operation.READ, exchange, routingKey);
+        permissions.checkTopic(Operation.READ, exchange, routingKey);
         return vhost.name();
     }
 
-    private AmqpAuthorizer checkBindPermissions(String destination, String source)
+    private ClientPermissions<AmqpException> checkBindPermissions(String destination, String source)
             throws AmqpException {
         AmqpResourceNames.checkNotDefaultExchange(destination);
         AmqpResourceNames.checkNotDefaultExchange(source);
-        AmqpAuthorizer authorizer = channel.connection().authorizer();
-        authorizer.checkExchange(Operation.WRITE, destination);
-        authorizer.checkExchange(Operation.READ, source);
-        return authorizer;
+        ClientPermissions<AmqpException> permissions = channel.connection().permissions();
+        permissions.checkExchange(Operation.WRITE, destination);
+        permissions.checkExchange(Operation.READ, source);
+        return permissions;
     }
 
     private void sendOk(boolean noWait, int id) {

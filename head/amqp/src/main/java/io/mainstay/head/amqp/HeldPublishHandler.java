@@ -65,7 +65,7 @@ final class HeldPublishHandler {
                 channel.connection()
                         .shared()
                         .heldMessages()
-                        .in(channel.connection().authorizer().requireHome());
+                        .in(channel.connection().user().requireHome());
         if (hasHeader(content, HOLD)) {
             HalfMessageStore.PreparedMessage message = toHeldMessage(content);
             return done -> heldMessages.prepare(message, done);
@@ -92,7 +92,7 @@ final class HeldPublishHandler {
                             .formatted(HOLD, HalfMessageStore.MAX_BYTES));
         }
         // The status check is published through the default exchange.
-        channel.connection().authorizer().checkExchange(Operation.WRITE, "");
+        channel.connection().permissions().checkExchange(Operation.WRITE, "");
         FieldTable headers = properties.headers();
         if (headers.get("CC") != null || headers.get("BCC") != null) {
             throw new AmqpException(

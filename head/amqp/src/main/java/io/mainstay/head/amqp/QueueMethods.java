@@ -15,6 +15,7 @@ import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.TrafficCounters;
 import io.mainstay.messaging.api.VhostView;
+import io.mainstay.messaging.client.ClientPermissions;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.platform.Secrets;
 
@@ -45,8 +46,8 @@ final class QueueMethods {
         String queueName = generated ? GENERATED_NAME_PREFIX + Secrets.text(16) : name;
         AmqpOpenConnection connection = channel.connection();
         VhostView vhost = connection.vhost();
-        AmqpAuthorizer authorizer = connection.authorizer();
-        authorizer.checkQueue(Operation.CONFIGURE, queueName);
+        ClientPermissions<AmqpException> permissions = connection.permissions();
+        permissions.checkQueue(Operation.CONFIGURE, queueName);
         connection
                 .shared()
                 .messaging()
@@ -54,14 +55,14 @@ final class QueueMethods {
                 .increment(TrafficCounters.Counter.QUEUES_DECLARED);
         QueueView existing = vhost.queue(queueName);
         if (existing != null) {
-            connection.exclusiveQueues().checkOwner(existing);
+            connection.client().checkOwner(existing);
         } else {
             if (!generated) {
                 AmqpResourceNames.checkNotReserved("queue", queueName);
             }
             if (declare.arguments().get("x-dead-letter-exchange") instanceof String exchange) {
-                authorizer.checkQueue(Operation.READ, queueName);
-                authorizer.checkExchange(Operation.WRITE, exchange);
+                permissions.checkQueue(Operation.READ, queueName);
+                permissions.checkExchange(Operation.WRITE, exchange);
             }
         }
         channel.changeTopology(
@@ -220,27 +221,27 @@ final class QueueMethods {
 
     /// @return the name of the virtual host
     private String checkBinding(String queue, String exchange, String key) throws AmqpException {
-        AmqpAuthorizer authorizer = checkBindPermissions(queue, exchange);
+        ClientPermissions<AmqpException> permissions = checkBindPermissions(queue, exchange);
         VhostView vhost = channel.connection().vhost();
         // If both are missing, report the exchange, as RabbitMQ does.
         ExchangeView source = AmqpResourceNames.requireExchange(vhost, exchange);
         requireAccessibleQueue(queue);
-        authorizer.checkTopic(Operation.READ, source, key);
+        permissions.checkTopic(Operation.READ, source, key);
         return vhost.name();
     }
 
-    private AmqpAuthorizer checkBindPermissions(String queue, String exchange)
+    private ClientPermissions<AmqpException> checkBindPermissions(String queue, String exchange)
             throws AmqpException {
         AmqpResourceNames.checkNotDefaultExchange(exchange);
-        AmqpAuthorizer authorizer = channel.connection().authorizer();
-        authorizer.checkQueue(Operation.WRITE, queue);
-        authorizer.checkExchange(Operation.READ, exchange);
-        return authorizer;
+        ClientPermissions<AmqpException> permissions = channel.connection().permissions();
+        permissions.checkQueue(Operation.WRITE, queue);
+        permissions.checkExchange(Operation.READ, exchange);
+        return permissions;
     }
 
     void purge(AmqpMethod.QueuePurge purge) throws AmqpException {
         String name = resolveName(purge.queue());
-        channel.connection().authorizer().checkQueue(Operation.READ, name);
+        channel.connection().permissions().checkQueue(Operation.READ, name);
         QueueView queue = requireAccessibleQueue(name);
         if (queue.type() == QueueView.Type.STREAM) {
             throw AmqpResourceNames.unsupportedByStreams("queue.purge", queue);
@@ -263,13 +264,13 @@ final class QueueMethods {
 
     void delete(AmqpMethod.QueueDelete delete) throws AmqpException {
         String name = resolveName(delete.queue());
-        channel.connection().authorizer().checkQueue(Operation.CONFIGURE, name);
+        channel.connection().permissions().checkQueue(Operation.CONFIGURE, name);
         QueueView queue = channel.connection().vhost().queue(name);
         if (queue == null) {
             sendMessageCount(new CountOutcome.Done(0), delete.noWait(), MethodId.QUEUE_DELETE_OK);
             return;
         }
-        channel.connection().exclusiveQueues().checkOwner(queue);
+        channel.connection().client().checkOwner(queue);
         channel.pause();
         channel.connection()
                 .session()
@@ -310,7 +311,7 @@ final class QueueMethods {
     /// Returns the queue if it exists and is not exclusive to another connection.
     QueueView requireAccessibleQueue(String name) throws AmqpException {
         QueueView queue = AmqpResourceNames.requireQueue(channel.connection().vhost(), name);
-        channel.connection().exclusiveQueues().checkOwner(queue);
+        channel.connection().client().checkOwner(queue);
         return queue;
     }
 

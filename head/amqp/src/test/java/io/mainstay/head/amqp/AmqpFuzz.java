@@ -7,6 +7,7 @@ import io.mainstay.common.FencingTokenValidator;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.messaging.api.HalfMessageStore;
 import io.mainstay.messaging.api.PublishAlarm;
+import io.mainstay.messaging.client.ClientQuotas;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldTableCodec;
 import io.mainstay.platform.Platform;
@@ -79,8 +80,7 @@ public final class AmqpFuzz {
                         PublishAlarm.never(),
                         new DirectReplyRouter(),
                         () -> 1,
-                        new NodeUnackedLimit(AmqpLimits.NODE_MAX_UNACKED),
-                        new AmqpConnectionQuotas(1),
+                        new ClientQuotas(1),
                         new ConnectionCleanupTracker(),
                         FencingTokenValidator.NONE,
                         HalfMessageStore.NONE);

@@ -2,6 +2,7 @@ package io.mainstay.head.rabbitmq;
 
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldValue;
+import io.mainstay.messaging.message.PlainValues;
 
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +11,6 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,39 +29,12 @@ final class FieldTableJson {
 
     /// Converts a table as RabbitMQ's API does: a void field becomes the string `undefined`.
     static Map<String, @Nullable Object> toJson(FieldTable table) {
-        return fields(table, "undefined");
+        return PlainValues.of(table, "undefined");
     }
 
     /// Converts a table for definitions, which are imported again: a void field becomes `null`.
     static Map<String, @Nullable Object> toDefinitionsJson(FieldTable table) {
-        return fields(table, null);
-    }
-
-    private static Map<String, @Nullable Object> fields(
-            FieldTable table, @Nullable String voidValue) {
-        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        table.values().forEach((name, value) -> fields.put(name, toJson(value, voidValue)));
-        return fields;
-    }
-
-    private static @Nullable Object toJson(Object value, @Nullable String voidValue) {
-        return switch (value) {
-            case FieldTable table -> fields(table, voidValue);
-            case List<?> list -> {
-                List<@Nullable Object> items = new ArrayList<>();
-                for (Object item : list) {
-                    items.add(toJson(item, voidValue));
-                }
-                yield items;
-            }
-            case FieldValue.UnsignedByte(int number) -> number;
-            case FieldValue.UnsignedShort(int number) -> number;
-            case FieldValue.UnsignedInt(long number) -> number;
-            case FieldValue.Timestamp(long seconds) -> seconds;
-            case FieldValue.Bytes(byte[] bytes) -> Base64.getEncoder().encodeToString(bytes);
-            case FieldValue.Void nothing -> voidValue;
-            default -> value;
-        };
+        return PlainValues.of(table, null);
     }
 
     static FieldTable fromJson(ObjectNode object) throws ManagementApiException {

@@ -1,12 +1,10 @@
 package io.mainstay.head.rabbitmq;
 
 import io.mainstay.messaging.api.Delivery;
-import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.GetOutcome;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
-import io.mainstay.messaging.message.FieldTableException;
-import io.mainstay.messaging.message.MessageProperties;
+import io.mainstay.messaging.client.RequestClient;
 import io.mainstay.messaging.message.StoredMessage;
 
 import org.jspecify.annotations.Nullable;
@@ -20,10 +18,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Fetches messages from a queue one at a time and returns them as JSON. All stay unacked until the
-/// last one is fetched, because a requeued message would be fetched again. An instance serves one
-/// request on one event loop.
-final class GetMessagesCall {
+/// Fetches messages from a queue and returns them as JSON. An instance serves one request on one
+/// event loop.
+final class GetMessagesCall implements RequestClient.FetchListener {
 
     /// Determines how the fetched messages are settled.
     enum AckMode {
@@ -49,45 +46,37 @@ final class GetMessagesCall {
     private static final long MAX_RESPONSE_BYTES = 32L << 20;
 
     private final RabbitRequest request;
-    private final QueueView queue;
     private final Options options;
-    private final QueueSession session;
-    private final List<Long> unackedSequences = new ArrayList<>();
     private final List<Map<String, @Nullable Object>> messages = new ArrayList<>();
     private long responseBytes;
 
-    private GetMessagesCall(RabbitRequest request, QueueView queue, Options options) {
+    private GetMessagesCall(RabbitRequest request, Options options) {
         this.request = request;
-        this.queue = queue;
         this.options = options;
-        this.session = RabbitQueueCalls.openSession(request);
     }
 
     static void start(RabbitRequest request, QueueView queue, Options options) {
-        new GetMessagesCall(request, queue, options).fetchNext();
+        RabbitQueueCalls.client(request)
+                .fetch(queue, options.mode().settlement, new GetMessagesCall(request, options));
     }
 
-    private void fetchNext() {
-        if (messages.size() == options.count() || responseBytes >= MAX_RESPONSE_BYTES) {
-            finish();
-        } else {
-            session.get(queue, false, request.guarded(this::onGetResult));
-        }
+    @Override
+    public boolean wantsMore() {
+        return messages.size() < options.count() && responseBytes < MAX_RESPONSE_BYTES;
     }
 
-    private void onGetResult(GetOutcome outcome) throws ManagementApiException {
-        switch (outcome) {
-            case GetOutcome.Fetched(Delivery delivery, long readyLeft) -> {
-                unackedSequences.add(delivery.sequence());
-                addMessage(delivery, readyLeft);
-                fetchNext();
-            }
-            case GetOutcome.Empty empty -> finish();
-            case GetOutcome.Failed(var reason, String message) -> {
-                session.close();
-                throw RabbitErrorMapper.toException(reason, message);
-            }
-        }
+    @Override
+    public void onFetched(GetOutcome.Fetched message) {
+        addMessage(message.delivery(), message.readyRemaining());
+    }
+
+    @Override
+    public void onFailed(GetOutcome.Failed failure) {
+        request.<GetOutcome.Failed>guarded(
+                        failed -> {
+                            throw RabbitErrorMapper.toException(failed.reason(), failed.message());
+                        })
+                .accept(failure);
     }
 
     private void addMessage(Delivery delivery, long readyLeft) {
@@ -98,7 +87,7 @@ final class GetMessagesCall {
         fields.put("exchange", message.exchange());
         fields.put("routing_key", message.routingKey());
         fields.put("message_count", readyLeft);
-        fields.put("properties", properties(message));
+        fields.put("properties", MessagePropertiesJson.toJson(message.decodeProperties()));
         ByteBuffer body = message.body();
         if (options.truncate() >= 0 && body.remaining() > options.truncate()) {
             body.limit(body.position() + options.truncate());
@@ -108,14 +97,6 @@ final class GetMessagesCall {
         fields.put("payload", text == null ? base64(body) : text);
         fields.put("payload_encoding", text == null ? "base64" : "string");
         messages.add(fields);
-    }
-
-    private static Map<String, @Nullable Object> properties(StoredMessage message) {
-        try {
-            return MessagePropertiesJson.toJson(MessageProperties.of(message.properties()));
-        } catch (FieldTableException e) {
-            throw new IllegalStateException("Stored message has unreadable properties", e);
-        }
     }
 
     private static @Nullable String decodeUtf8(ByteBuffer body) {
@@ -132,11 +113,8 @@ final class GetMessagesCall {
         return Base64.getEncoder().encodeToString(bytes);
     }
 
-    private void finish() {
-        for (long sequence : unackedSequences) {
-            session.settleFetched(queue, sequence, options.mode().settlement);
-        }
-        session.close();
+    @Override
+    public void onCompleted() {
         request.respond(200, messages);
     }
 }

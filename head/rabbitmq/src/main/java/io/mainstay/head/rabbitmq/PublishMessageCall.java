@@ -85,19 +85,8 @@ final class PublishMessageCall {
     }
 
     static void send(RabbitRequest request, ComposedMessage message, List<QueueView> targets) {
-        QueueSession session = RabbitQueueCalls.openSession(request);
-        session.publish(
-                message,
-                targets,
-                (sequence, outcome) ->
-                        request.<QueueSession.PublishOutcome>guarded(
-                                        result -> {
-                                            session.close();
-                                            respond(request, result);
-                                        })
-                                .accept(outcome),
-                1);
-        session.flush();
+        RabbitQueueCalls.client(request)
+                .publish(message, targets, request.guarded(outcome -> respond(request, outcome)));
     }
 
     private static void respond(RabbitRequest request, QueueSession.PublishOutcome outcome)

@@ -4,7 +4,6 @@ import io.mainstay.head.base.NodeStatus.PeerAlarm;
 import io.mainstay.head.rabbitmq.RabbitNodeInfo.Listener;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.ExchangeView;
-import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.GetOutcome;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueView;
@@ -362,7 +361,6 @@ final class RabbitHealthCalls {
     }
 
     private static void publishProbe(RabbitRequest request, QueueView queue) {
-        QueueSession session = RabbitQueueCalls.openSession(request);
         ComposedMessage message =
                 new ComposedMessage(
                         "",
@@ -371,36 +369,30 @@ final class RabbitHealthCalls {
                         PROBE_QUEUE.getBytes(StandardCharsets.UTF_8),
                         -1,
                         null);
-        session.publish(
-                message,
-                List.of(queue),
-                (sequence, outcome) ->
-                        request.<PublishOutcome>guarded(
-                                        result -> onProbePublished(request, session, queue, result))
-                                .accept(outcome),
-                1);
-        session.flush();
+        RabbitQueueCalls.client(request)
+                .publish(
+                        message,
+                        List.of(queue),
+                        request.guarded(outcome -> onProbePublished(request, queue, outcome)));
     }
 
     private static void onProbePublished(
-            RabbitRequest request, QueueSession session, QueueView queue, PublishOutcome outcome)
+            RabbitRequest request, QueueView queue, PublishOutcome outcome)
             throws ManagementApiException {
         if (outcome != PublishOutcome.CONFIRMED) {
-            session.close();
             throw ManagementApiException.unavailable(
                     "The aliveness test message was not confirmed: " + outcome);
         }
-        session.get(
-                queue,
-                true,
-                request.<GetOutcome>guarded(
-                        result -> {
-                            session.close();
-                            if (!(result instanceof GetOutcome.Fetched)) {
-                                throw ManagementApiException.unavailable(
-                                        "The aliveness test message could not be fetched");
-                            }
-                            request.respond(200, ok());
-                        }));
+        RabbitQueueCalls.client(request)
+                .take(
+                        queue,
+                        request.<GetOutcome>guarded(
+                                result -> {
+                                    if (!(result instanceof GetOutcome.Fetched)) {
+                                        throw ManagementApiException.unavailable(
+                                                "The aliveness test message could not be fetched");
+                                    }
+                                    request.respond(200, ok());
+                                }));
     }
 }

@@ -1,12 +1,12 @@
 package io.mainstay.head.rabbitmq;
 
 import io.mainstay.messaging.api.BindingView;
-import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.VhostView;
+import io.mainstay.messaging.client.RequestClient;
 import io.mainstay.messaging.message.FieldTable;
 
 import org.jspecify.annotations.Nullable;
@@ -118,22 +118,21 @@ final class RabbitQueueCalls {
         request.checkPermission(Operation.CONFIGURE, queue.name());
         boolean ifUnused = request.flag("if-unused");
         boolean ifEmpty = request.flag("if-empty");
-        QueueSession session = openSession(request);
-        session.delete(queue, ifUnused, ifEmpty, respondAndClose(request, session));
+        client(request).delete(queue, ifUnused, ifEmpty, responder(request));
     }
 
     private static void purge(RabbitRequest request) throws ManagementApiException {
         QueueView queue = requireNotExclusive(requireQueue(request));
         request.checkPermission(Operation.READ, queue.name());
-        QueueSession session = openSession(request);
-        session.purge(queue, respondAndClose(request, session));
+        client(request).purge(queue, responder(request));
     }
 
-    static QueueSession openSession(RabbitRequest request) {
-        return request.services()
-                .messaging()
-                .openSession(
-                        request.loop(), "management API request by " + request.caller().name());
+    /// Returns a client whose callbacks respond with an error if they throw.
+    static RequestClient client(RabbitRequest request) {
+        return new RequestClient(
+                request.services().messaging(),
+                request.onLoop(Runnable::run)::accept,
+                "management API request by " + request.caller().name());
     }
 
     /// Rejects an exclusive queue, which only its owning connection may use.
@@ -146,11 +145,9 @@ final class RabbitQueueCalls {
         return queue;
     }
 
-    private static Consumer<CountOutcome> respondAndClose(
-            RabbitRequest request, QueueSession session) {
+    private static Consumer<CountOutcome> responder(RabbitRequest request) {
         return request.guarded(
                 outcome -> {
-                    session.close();
                     switch (outcome) {
                         case CountOutcome.Done done -> request.respondEmpty(204);
                         case CountOutcome.Rejected(var reason, String message) ->

@@ -3,6 +3,7 @@ package io.mainstay.head.http.messaging;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldValue;
+import io.mainstay.messaging.message.PlainValues;
 
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +12,6 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,29 +26,7 @@ final class AdminFieldTableJson {
     private AdminFieldTableJson() {}
 
     static Map<String, @Nullable Object> toJson(FieldTable table) {
-        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        table.values().forEach((name, value) -> fields.put(name, toJson(value)));
-        return fields;
-    }
-
-    private static @Nullable Object toJson(Object value) {
-        return switch (value) {
-            case FieldTable table -> toJson(table);
-            case List<?> list -> {
-                List<@Nullable Object> items = new ArrayList<>();
-                for (Object item : list) {
-                    items.add(toJson(item));
-                }
-                yield items;
-            }
-            case FieldValue.UnsignedByte(int number) -> number;
-            case FieldValue.UnsignedShort(int number) -> number;
-            case FieldValue.UnsignedInt(long number) -> number;
-            case FieldValue.Timestamp(long seconds) -> seconds;
-            case FieldValue.Bytes(byte[] bytes) -> Base64.getEncoder().encodeToString(bytes);
-            case FieldValue.Void nothing -> null;
-            default -> value;
-        };
+        return PlainValues.of(table, null);
     }
 
     static FieldTable fromJson(ObjectNode object) throws BadRequestException {

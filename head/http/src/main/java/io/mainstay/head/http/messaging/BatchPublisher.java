@@ -6,37 +6,29 @@ import io.mainstay.head.http.router.JsonRequestBody;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.Messaging;
-import io.mainstay.messaging.api.QueueSession;
+import io.mainstay.messaging.api.QueueSession.PublishOutcome;
+import io.mainstay.messaging.api.QueueSession.Transaction.PendingPublish;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.VhostView;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /// Publishes a batch of messages in order. One invalid message fails the whole request before
-/// anything is published. One instance serves one request, on one event loop.
+/// anything is published.
 final class BatchPublisher {
 
     static final int MAX_MESSAGES = 1_000;
     private static final int BODY_BYTES = 4 << 20;
 
-    private final AdminRequest request;
-    private final QueueSession session;
-    private int pending = 1;
-    private int published;
-    private int unrouted;
-    private int rejected;
-    private int unknown;
-
     private record RoutedMessage(
             ExchangeView exchange, ComposedMessage message, List<QueueView> targets) {}
 
-    private BatchPublisher(AdminRequest request, QueueSession session) {
-        this.request = request;
-        this.session = session;
-    }
+    private BatchPublisher() {}
 
     static void start(AdminRequest request, Messaging messaging, VhostView vhost) {
         request.readBody(
@@ -64,9 +56,7 @@ final class BatchPublisher {
                                                     request, messaging, item.targets))) {
                         return;
                     }
-                    new BatchPublisher(
-                                    request, MessagingCallSupport.openSession(request, messaging))
-                            .publish(all);
+                    publish(request, messaging, all);
                 });
     }
 
@@ -87,37 +77,22 @@ final class BatchPublisher {
         return new RoutedMessage(exchange, message, new ArrayList<>(targets));
     }
 
-    private void publish(List<RoutedMessage> all) {
-        long sequence = 0;
-        for (RoutedMessage item : all) {
-            if (item.targets.isEmpty()) {
-                unrouted++;
-            } else {
-                pending++;
-                session.publish(
-                        item.message,
-                        item.targets,
-                        (ignored, outcome) -> {
-                            switch (outcome) {
-                                case CONFIRMED -> published++;
-                                case REJECTED -> rejected++;
-                                case FAILED -> unknown++;
-                            }
-                            completeOne();
-                        },
-                        ++sequence);
-            }
-        }
-        session.flush();
-        completeOne();
-    }
-
-    /// Called once per routed message and once for the request itself. The last call sends the
-    /// response.
-    private void completeOne() {
-        if (--pending == 0) {
-            session.close();
-            request.respond(200, new PublishedBatchJson(published, unrouted, rejected, unknown));
-        }
+    private static void publish(
+            AdminRequest request, Messaging messaging, List<RoutedMessage> all) {
+        List<PendingPublish> routed =
+                all.stream()
+                        .filter(item -> !item.targets.isEmpty())
+                        .map(item -> new PendingPublish(item.message, item.targets))
+                        .toList();
+        Consumer<List<PublishOutcome>> respond =
+                outcomes ->
+                        request.respond(
+                                200,
+                                new PublishedBatchJson(
+                                        Collections.frequency(outcomes, PublishOutcome.CONFIRMED),
+                                        all.size() - routed.size(),
+                                        Collections.frequency(outcomes, PublishOutcome.REJECTED),
+                                        Collections.frequency(outcomes, PublishOutcome.FAILED)));
+        MessagingCallSupport.client(request, messaging).publishAll(routed, respond);
     }
 }

@@ -9,10 +9,10 @@ import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.ExchangeView;
 import io.mainstay.messaging.api.Messaging;
-import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyView.Operation;
 import io.mainstay.messaging.api.VhostView;
+import io.mainstay.messaging.client.RequestClient;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldTableException;
 import io.mainstay.messaging.message.MessageProperties;
@@ -28,6 +28,7 @@ import java.util.Base64;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Publishes (`publish`), peeks at or dequeues (`queues/{queue}/messages`) and moves
@@ -48,6 +49,9 @@ final class MessageCalls {
 
     /// Max messages that a search scans, starting at the head of the queue.
     private static final int MAX_SEARCHED = 5_000;
+
+    /// Max messages per move. The client repeats the request to move more.
+    private static final int MAX_MOVED = 10_000;
 
     private MessageCalls() {}
 
@@ -122,21 +126,20 @@ final class MessageCalls {
         QueueView queue = MessagingCallSupport.findQueue(request, vhost);
         if (queue != null) {
             AdminAuditLog.log(request.principal(), "peek at queue " + queue.name(), "started");
-            QueueSession session = MessagingCallSupport.openSession(request, messaging);
-            session.peek(
-                    queue,
-                    find.isEmpty() ? count : MAX_SEARCHED,
-                    MAX_PEEKED_BYTES,
-                    messages -> {
-                        session.close();
-                        request.respond(
-                                200, MessageSearch.search(messages, find, count, bodyBytes));
-                    },
-                    rejected -> {
-                        session.close();
-                        MessagingCallSupport.respondRejected(
-                                request, rejected.reason(), rejected.message());
-                    });
+            MessagingCallSupport.client(request, messaging)
+                    .peek(
+                            queue,
+                            find.isEmpty() ? count : MAX_SEARCHED,
+                            MAX_PEEKED_BYTES,
+                            messages -> {
+                                request.respond(
+                                        200,
+                                        MessageSearch.search(messages, find, count, bodyBytes));
+                            },
+                            rejected -> {
+                                MessagingCallSupport.respondRejected(
+                                        request, rejected.reason(), rejected.message());
+                            });
         }
     }
 
@@ -146,7 +149,7 @@ final class MessageCalls {
         QueueView queue = MessagingCallSupport.findNonExclusiveQueue(request, vhost);
         if (queue != null) {
             MessageDequeuer.start(
-                    request, MessagingCallSupport.openSession(request, messaging), queue, count);
+                    request, MessagingCallSupport.client(request, messaging), queue, count);
         }
     }
 
@@ -155,9 +158,7 @@ final class MessageCalls {
                 MessagingCallSupport.BODY_BYTES,
                 body -> {
                     String to = body.requiredString("target");
-                    int limit =
-                            body.intValue(
-                                    "limit", 1, MessageMover.MAX_COUNT, MessageMover.MAX_COUNT);
+                    int limit = body.intValue("limit", 1, MAX_MOVED, MAX_MOVED);
                     body.rejectUnknownFields();
                     if (to.equals(request.pathParam(0))) {
                         throw new BadRequestException(
@@ -179,14 +180,39 @@ final class MessageCalls {
                             && target != null
                             && VhostPermissionGuard.authorizeTargets(
                                     request, messaging, List.of(target))) {
-                        MessageMover.start(
-                                request,
-                                MessagingCallSupport.openSession(request, messaging),
-                                source,
-                                target,
-                                limit);
+                        move(request, messaging, source, target, limit);
                     }
                 });
+    }
+
+    private static void move(
+            AdminRequest request,
+            Messaging messaging,
+            QueueView source,
+            QueueView target,
+            int limit) {
+        Consumer<RequestClient.Moved> respond =
+                result -> {
+                    String stop = result.stopReason();
+                    AdminAuditLog.log(
+                            request.principal(),
+                            "moving messages from queue %s to %s"
+                                    .formatted(source.name(), target.name()),
+                            result.moved()
+                                    + " moved"
+                                    + (stop.isEmpty() ? "" : ", then stopped: " + stop));
+                    request.respond(200, new MovedJson(result.moved(), result.ready(), stop));
+                };
+        MessagingCallSupport.client(request, messaging)
+                .move(
+                        source,
+                        target,
+                        limit,
+                        request.http().response()::closed,
+                        respond,
+                        rejected ->
+                                MessagingCallSupport.respondRejected(
+                                        request, rejected.reason(), rejected.message()));
     }
 
     private static void publish(AdminRequest request, Messaging messaging, VhostView vhost) {
@@ -224,30 +250,28 @@ final class MessageCalls {
             Messaging messaging,
             ComposedMessage message,
             List<QueueView> targets) {
-        QueueSession session = MessagingCallSupport.openSession(request, messaging);
-        session.publish(
-                message,
-                targets,
-                (sequence, outcome) -> {
-                    session.close();
-                    switch (outcome) {
-                        case CONFIRMED -> request.respond(200, new PublishedJson(targets.size()));
-                        case REJECTED ->
-                                request.respondError(
-                                        409,
-                                        "REJECTED",
-                                        "a target queue is full and rejected the message",
-                                        "");
-                        case FAILED ->
-                                request.respondError(
-                                        503,
-                                        "UNKNOWN",
-                                        "the outcome is unknown: the message may have been stored",
-                                        "a retry of the same request, which may publish a duplicate");
-                    }
-                },
-                1);
-        session.flush();
+        MessagingCallSupport.client(request, messaging)
+                .publish(
+                        message,
+                        targets,
+                        outcome -> {
+                            switch (outcome) {
+                                case CONFIRMED ->
+                                        request.respond(200, new PublishedJson(targets.size()));
+                                case REJECTED ->
+                                        request.respondError(
+                                                409,
+                                                "REJECTED",
+                                                "a target queue is full and rejected the message",
+                                                "");
+                                case FAILED ->
+                                        request.respondError(
+                                                503,
+                                                "UNKNOWN",
+                                                "the outcome is unknown: the message may have been stored",
+                                                "a retry of the same request, which may publish a duplicate");
+                            }
+                        });
     }
 
     static ComposedMessage parseMessage(ExchangeView exchange, JsonRequestBody body)

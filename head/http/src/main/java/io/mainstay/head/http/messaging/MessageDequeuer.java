@@ -3,17 +3,17 @@ package io.mainstay.head.http.messaging;
 import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.messaging.api.Delivery;
-import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.GetOutcome;
 import io.mainstay.messaging.api.QueueSession.Settlement;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.client.RequestClient;
 
 import java.util.ArrayList;
 import java.util.List;
 
 /// Removes messages from a queue and returns them. Fetches them one by one, and acks them once the
 /// response is complete. One instance serves one request, on one event loop.
-final class MessageDequeuer {
+final class MessageDequeuer implements RequestClient.FetchListener {
 
     static final int MAX_COUNT = 1_000;
 
@@ -26,67 +26,49 @@ final class MessageDequeuer {
     private static final String TAIL_QUEUE_PREFIX = "mainstay.tail.";
 
     private final AdminRequest request;
-    private final QueueSession session;
     private final QueueView queue;
     private final int count;
-    private final List<Long> unacked = new ArrayList<>();
     private final List<QueuedMessageJson> items = new ArrayList<>();
     private long responseBytes;
 
-    private MessageDequeuer(
-            AdminRequest request, QueueSession session, QueueView queue, int count) {
+    private MessageDequeuer(AdminRequest request, QueueView queue, int count) {
         this.request = request;
-        this.session = session;
         this.queue = queue;
         this.count = count;
     }
 
-    static void start(AdminRequest request, QueueSession session, QueueView queue, int count) {
-        new MessageDequeuer(request, session, queue, count).fetchNext();
+    static void start(AdminRequest request, RequestClient client, QueueView queue, int count) {
+        client.fetch(queue, Settlement.ACK, new MessageDequeuer(request, queue, count));
     }
 
-    private void fetchNext() {
-        if (items.size() == count || responseBytes >= MAX_RESPONSE_BYTES) {
-            finish();
+    @Override
+    public boolean wantsMore() {
+        return items.size() < count && responseBytes < MAX_RESPONSE_BYTES;
+    }
+
+    @Override
+    public void onFailed(GetOutcome.Failed failure) {
+        if (queue.type() == QueueView.Type.STREAM) {
+            request.respondError(
+                    409,
+                    failure.reason().name(),
+                    "cannot remove messages from stream '%s': it retains them for all consumers"
+                            .formatted(queue.name()),
+                    "peek");
         } else {
-            session.get(queue, false, this::onFetched);
+            MessagingCallSupport.respondRejected(request, failure.reason(), failure.message());
         }
     }
 
-    private void onFetched(GetOutcome outcome) {
-        switch (outcome) {
-            case GetOutcome.Fetched(Delivery delivery, long readyLeft) -> {
-                unacked.add(delivery.sequence());
-                addToResponse(delivery);
-                fetchNext();
-            }
-            case GetOutcome.Empty empty -> finish();
-            case GetOutcome.Failed(var reason, String message) -> {
-                session.close();
-                if (queue.type() == QueueView.Type.STREAM) {
-                    request.respondError(
-                            409,
-                            reason.name(),
-                            "cannot remove messages from stream '%s': it retains them for all consumers"
-                                    .formatted(queue.name()),
-                            "peek");
-                } else {
-                    MessagingCallSupport.respondRejected(request, reason, message);
-                }
-            }
-        }
-    }
-
-    private void addToResponse(Delivery delivery) {
+    @Override
+    public void onFetched(GetOutcome.Fetched message) {
+        Delivery delivery = message.delivery();
         responseBytes += delivery.message().bodyBytes();
         items.add(QueuedMessageJson.of(delivery, Integer.MAX_VALUE, null));
     }
 
-    private void finish() {
-        for (long sequence : unacked) {
-            session.settleFetched(queue, sequence, Settlement.ACK);
-        }
-        session.close();
+    @Override
+    public void onCompleted() {
         if (!items.isEmpty() && !queue.name().startsWith(TAIL_QUEUE_PREFIX)) {
             AdminAuditLog.log(
                     request.principal(),

@@ -11,14 +11,11 @@ import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.messaging.api.Messaging;
-import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.VhostView;
-import io.mainstay.messaging.message.FieldTableException;
-import io.mainstay.messaging.message.MessageProperties;
-import io.mainstay.messaging.message.StoredMessage;
+import io.mainstay.messaging.client.RequestClient;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
@@ -144,9 +141,10 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
         return queue;
     }
 
-    static QueueSession openSession(AdminRequest request, Messaging messaging) {
+    static RequestClient client(AdminRequest request, Messaging messaging) {
         Context loop = Vertx.currentContext();
-        return messaging.openSession(
+        return new RequestClient(
+                messaging,
                 task -> loop.runOnContext(ignored -> task.run()),
                 "admin API of " + request.principal().displayName());
     }
@@ -244,14 +242,5 @@ record MessagingCallSupport(@Nullable Messaging messaging) {
                     case INACCESSIBLE, UNAVAILABLE -> 503;
                 };
         request.respondError(status, reason.name(), stripErlangQuotes(message), "");
-    }
-
-    static MessageProperties properties(StoredMessage message) {
-        try {
-            return MessageProperties.of(message.properties());
-        } catch (FieldTableException cause) {
-            throw new IllegalStateException(
-                    "Cannot decode the properties of a stored message", cause);
-        }
     }
 }

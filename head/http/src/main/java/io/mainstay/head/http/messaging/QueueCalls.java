@@ -9,7 +9,6 @@ import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.head.web.CounterRateTracker;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.QueuePlacement;
-import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.CountOutcome;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
@@ -205,12 +204,12 @@ final class QueueCalls {
         boolean ifEmpty = request.queryFlag("ifEmpty");
         QueueView queue = MessagingCallSupport.findNonExclusiveQueue(request, vhost);
         if (queue != null) {
-            QueueSession session = MessagingCallSupport.openSession(request, messaging);
-            session.delete(
-                    queue,
-                    ifUnused,
-                    ifEmpty,
-                    respondWithCount(request, session, "removal of queue " + queue.name()));
+            MessagingCallSupport.client(request, messaging)
+                    .delete(
+                            queue,
+                            ifUnused,
+                            ifEmpty,
+                            respondWithCount(request, "removal of queue " + queue.name()));
         }
     }
 
@@ -228,16 +227,13 @@ final class QueueCalls {
                             .formatted(queue.name()),
                     "");
         } else if (queue != null) {
-            QueueSession session = MessagingCallSupport.openSession(request, messaging);
-            session.purge(
-                    queue, respondWithCount(request, session, "purge of queue " + queue.name()));
+            MessagingCallSupport.client(request, messaging)
+                    .purge(queue, respondWithCount(request, "purge of queue " + queue.name()));
         }
     }
 
-    private static Consumer<CountOutcome> respondWithCount(
-            AdminRequest request, QueueSession session, String label) {
+    private static Consumer<CountOutcome> respondWithCount(AdminRequest request, String label) {
         return outcome -> {
-            session.close();
             switch (outcome) {
                 case CountOutcome.Done(long messages) -> {
                     AdminAuditLog.log(

@@ -37,7 +37,7 @@ record QueuedMessageJson(
                 delivery.redelivered(),
                 delivery.returns(),
                 message.bodyBytes(),
-                MessagePropertiesJson.of(MessagingCallSupport.properties(message)),
+                MessagePropertiesJson.of(message.decodeProperties()),
                 text == null ? PayloadText.base64(body) : text,
                 text == null ? "base64" : "text",
                 truncated,

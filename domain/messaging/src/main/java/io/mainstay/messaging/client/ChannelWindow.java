@@ -1,4 +1,4 @@
-package io.mainstay.head.amqp;
+package io.mainstay.messaging.client;
 
 import io.mainstay.messaging.api.QueueSession.DeliveryWindow;
 
@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// Limits the unacked deliveries of all consumers on a channel (`basic.qos` with `global`). Also
 /// enforces the connection's limit on unwritten bytes and the node's limit on unacked deliveries.
 /// Thread-safe.
-final class ChannelWindow implements DeliveryWindow {
+public final class ChannelWindow implements DeliveryWindow {
 
     /// The count of a closed channel. It stays negative regardless of later settlements.
     private static final int CLOSED = Integer.MIN_VALUE / 2;
@@ -74,7 +74,7 @@ final class ChannelWindow implements DeliveryWindow {
 
     /// One consumer's view of the window. Other consumers cannot take capacity while it is
     /// [reserved][#reserveFor] for this one.
-    final class ConsumerShare implements DeliveryWindow {
+    public final class ConsumerShare implements DeliveryWindow {
 
         /// Whether this consumer was denied capacity since its last acquisition or reservation.
         private volatile boolean waiting;
@@ -105,12 +105,12 @@ final class ChannelWindow implements DeliveryWindow {
             ChannelWindow.this.release(bytes);
         }
 
-        boolean isWaiting() {
+        public boolean isWaiting() {
             return waiting;
         }
     }
 
-    ConsumerShare newShare() {
+    public ConsumerShare newShare() {
         return new ConsumerShare();
     }
 
@@ -118,7 +118,7 @@ final class ChannelWindow implements DeliveryWindow {
     /// other consumers, which may have been denied meanwhile.
     ///
     /// @param share the consumer, or `null` to end the reservation
-    void reserveFor(@Nullable ConsumerShare share) {
+    public void reserveFor(@Nullable ConsumerShare share) {
         if (share != null) {
             share.waiting = false;
         }
@@ -127,7 +127,7 @@ final class ChannelWindow implements DeliveryWindow {
 
     /// The window for auto-ack consumers. They wait while the channel is at its limit, but do not
     /// count toward it.
-    DeliveryWindow autoAckWindow() {
+    public DeliveryWindow autoAckWindow() {
         return autoAckWindow;
     }
 
@@ -197,7 +197,7 @@ final class ChannelWindow implements DeliveryWindow {
     }
 
     /// Closes the window. It grants no more capacity and returns its count to the node limit.
-    void close() {
+    public void close() {
         int before = unacked.getAndSet(CLOSED);
         nodeLimit.removeWaiter(this);
         updateNodeCount(before, 0);
@@ -218,7 +218,7 @@ final class ChannelWindow implements DeliveryWindow {
     }
 
     /// @return whether a consumer waits for the freed capacity
-    boolean onSettled(int deliveries) {
+    public boolean onSettled(int deliveries) {
         adjust(-deliveries);
         if (hasWaiters.get() && exceedsNodeLimit(unacked.get())) {
             // Wait for the node limit, so that consumers do not retry on every ack.
@@ -232,12 +232,12 @@ final class ChannelWindow implements DeliveryWindow {
 
     /// @param max the global prefetch count, or 0 for no limit
     /// @return whether a consumer may be waiting for the added capacity
-    boolean limit(int max) {
+    public boolean limit(int max) {
         limit = max;
         return hasWaiters.compareAndSet(true, false);
     }
 
-    int limit() {
+    public int limit() {
         return limit;
     }
 }

@@ -1,7 +1,5 @@
-package io.mainstay.head.amqp;
+package io.mainstay.messaging.client;
 
-import io.mainstay.head.amqp.wire.AmqpException;
-import io.mainstay.head.amqp.wire.ReplyCode;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.api.UserLimit;
 import io.mainstay.messaging.api.VhostLimit;
@@ -13,7 +11,14 @@ import java.util.Map;
 /// Counts open connections and channels and enforces the limits per node, virtual host and user.
 /// Lowering a limit closes nothing. Thread-safe: a single lock is held for a few lookups when a
 /// connection or channel opens or closes.
-final class AmqpConnectionQuotas {
+public final class ClientQuotas {
+
+    /// The heap that one unacked delivery uses.
+    private static final int UNACKED_ENTRY_BYTES = 128;
+
+    /// Unacked deliveries may use one sixteenth of the heap.
+    private final NodeUnackedLimit unackedLimit =
+            new NodeUnackedLimit(Runtime.getRuntime().maxMemory() / 16 / UNACKED_ENTRY_BYTES);
 
     private final int maxConnections;
     private final Map<String, Integer> byVhost = new HashMap<>();
@@ -22,30 +27,37 @@ final class AmqpConnectionQuotas {
     private int connections;
 
     /// @param maxConnections the connection limit of the node
-    AmqpConnectionQuotas(int maxConnections) {
+    public ClientQuotas(int maxConnections) {
         this.maxConnections = maxConnections;
     }
 
     /// Counts a new connection until [#releaseConnection] is called.
     ///
-    /// @throws AmqpException 530 if a limit is reached; nothing is counted then
-    synchronized void acquireConnection(String user, VhostView vhost, TopologyView view)
-            throws AmqpException {
+    /// @throws E if a limit is reached; nothing is counted then
+    synchronized <E extends Exception> void acquireConnection(
+            String user, VhostView vhost, TopologyView view, ClientErrors<E> errors) throws E {
         if (connections >= maxConnections) {
-            throw notAllowed(
-                    "connection refused: node connection limit (%s) is reached", maxConnections);
+            throw limitReached(
+                    errors,
+                    "connection refused: node connection limit (%s) is reached",
+                    maxConnections);
         }
         long vhostLimit = vhost.effectiveLimit(VhostLimit.MAX_CONNECTIONS);
         if (byVhost.getOrDefault(vhost.name(), 0) >= vhostLimit) {
-            throw notAllowed(
+            throw limitReached(
+                    errors,
                     "access to vhost '%s' refused for user '%s': connection limit (%s) is reached",
-                    vhost.name(), user, vhostLimit);
+                    vhost.name(),
+                    user,
+                    vhostLimit);
         }
         long userLimit = view.effectiveLimit(user, UserLimit.MAX_CONNECTIONS);
         if (byUser.getOrDefault(user, 0) >= userLimit) {
-            throw notAllowed(
+            throw limitReached(
+                    errors,
                     "connection refused for user '%s': user connection limit (%s) is reached",
-                    user, userLimit);
+                    user,
+                    userLimit);
         }
         connections++;
         add(byVhost, vhost.name(), 1);
@@ -59,13 +71,16 @@ final class AmqpConnectionQuotas {
         add(byUser, user, -1);
     }
 
-    /// @throws AmqpException 530 if the limit is reached; nothing is counted then
-    synchronized void acquireChannel(String user, TopologyView view) throws AmqpException {
+    /// @throws E if the limit is reached; nothing is counted then
+    synchronized <E extends Exception> void acquireChannel(
+            String user, TopologyView view, ClientErrors<E> errors) throws E {
         long max = view.effectiveLimit(user, UserLimit.MAX_CHANNELS);
         if (channelsByUser.getOrDefault(user, 0) >= max) {
-            throw notAllowed(
+            throw limitReached(
+                    errors,
                     "number of channels opened for user '%s' has reached the maximum allowed user limit of (%s)",
-                    user, max);
+                    user,
+                    max);
         }
         add(channelsByUser, user, 1);
     }
@@ -84,7 +99,12 @@ final class AmqpConnectionQuotas {
                 });
     }
 
-    private static AmqpException notAllowed(String format, Object... values) {
-        return new AmqpException(ReplyCode.NOT_ALLOWED, format.formatted(values), true);
+    private static <E extends Exception> E limitReached(
+            ClientErrors<E> errors, String format, Object... values) {
+        return errors.create(ClientErrors.Kind.LIMIT_REACHED, format.formatted(values));
+    }
+
+    NodeUnackedLimit unackedLimit() {
+        return unackedLimit;
     }
 }

@@ -1,4 +1,4 @@
-package io.mainstay.head.amqp;
+package io.mainstay.messaging.client;
 
 import io.mainstay.messaging.api.QueueSession.DeliveryWindow;
 
@@ -7,7 +7,12 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /// Limits the size of a connection's deliveries that are not yet written to its socket. This bounds
 /// the memory used by a client that does not read. Thread-safe.
-final class ConnectionWindow implements DeliveryWindow {
+public final class ConnectionWindow implements DeliveryWindow {
+
+    public static final long MAX_BYTES = 4L << 20;
+
+    /// Bytes counted for a delivery in addition to its body.
+    private static final int DELIVERY_OVERHEAD_BYTES = 128;
 
     private final AtomicLong used = new AtomicLong();
     private final AtomicBoolean hasWaiters = new AtomicBoolean();
@@ -19,12 +24,12 @@ final class ConnectionWindow implements DeliveryWindow {
         this.onOpened = onOpened;
     }
 
-    static long cost(int bodyBytes) {
-        return (long) bodyBytes + AmqpLimits.DELIVERY_OVERHEAD_BYTES;
+    public static long cost(int bodyBytes) {
+        return (long) bodyBytes + DELIVERY_OVERHEAD_BYTES;
     }
 
     /// Returns the [#cost] of the deliveries that are not written yet.
-    long usedBytes() {
+    public long usedBytes() {
         return used.get();
     }
 
@@ -42,7 +47,7 @@ final class ConnectionWindow implements DeliveryWindow {
     /// delivered.
     private boolean acquire(int bytes) {
         long current = used.get();
-        while (current < AmqpLimits.UNWRITTEN_BYTES) {
+        while (current < MAX_BYTES) {
             if (used.compareAndSet(current, current + cost(bytes))) {
                 return true;
             }
@@ -53,11 +58,11 @@ final class ConnectionWindow implements DeliveryWindow {
 
     @Override
     public boolean hasCapacity() {
-        if (used.get() < AmqpLimits.UNWRITTEN_BYTES) {
+        if (used.get() < MAX_BYTES) {
             return true;
         }
         hasWaiters.set(true);
-        return used.get() < AmqpLimits.UNWRITTEN_BYTES;
+        return used.get() < MAX_BYTES;
     }
 
     @Override
@@ -66,9 +71,8 @@ final class ConnectionWindow implements DeliveryWindow {
     }
 
     /// Releases the [#cost] of deliveries that have been written.
-    void onWritten(long cost) {
-        if (used.addAndGet(-cost) < AmqpLimits.UNWRITTEN_BYTES / 2
-                && hasWaiters.compareAndSet(true, false)) {
+    public void onWritten(long cost) {
+        if (used.addAndGet(-cost) < MAX_BYTES / 2 && hasWaiters.compareAndSet(true, false)) {
             wakeWaiters();
         }
     }

@@ -1,7 +1,5 @@
-package io.mainstay.head.http.messaging;
+package io.mainstay.messaging.client;
 
-import io.mainstay.head.http.router.AdminAuditLog;
-import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.QueueSession;
@@ -16,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /// Moves messages from one queue to another, in order and in batches. Each message is fetched,
 /// published to the target, and acked in the source once the target has stored it durably. A
@@ -26,9 +26,6 @@ import java.util.List;
 /// back cannot cause an endless loop. One instance serves one request, on one event loop.
 final class MessageMover {
 
-    /// Max messages per request. The client repeats the request to move more.
-    static final int MAX_COUNT = 10_000;
-
     /// No new batch starts after this many body bytes, so that the response arrives within seconds.
     private static final long MAX_CALL_BYTES = 64L << 20;
 
@@ -37,7 +34,8 @@ final class MessageMover {
     /// Max body bytes in flight. A single larger message may exceed it.
     private static final long MAX_BATCH_BYTES = 4L << 20;
 
-    private final AdminRequest request;
+    private final BooleanSupplier isCancelled;
+    private final Consumer<RequestClient.Moved> done;
     private final QueueSession session;
     private final QueueView source;
     private final QueueView target;
@@ -51,43 +49,31 @@ final class MessageMover {
     private boolean sourceEmpty;
     private String stopReason = "";
 
-    private MessageMover(
-            AdminRequest request, QueueSession session, QueueView source, QueueView target) {
-        this.request = request;
+    MessageMover(
+            QueueSession session,
+            QueueView source,
+            QueueView target,
+            BooleanSupplier isCancelled,
+            Consumer<RequestClient.Moved> done) {
+        this.isCancelled = isCancelled;
+        this.done = done;
         this.session = session;
         this.source = source;
         this.target = target;
     }
 
-    static void start(
-            AdminRequest request,
-            QueueSession session,
-            QueueView source,
-            QueueView target,
-            int limit) {
-        MessageMover mover = new MessageMover(request, session, source, target);
-        session.inspect(
-                source,
-                stats -> {
-                    mover.ready = stats.ready();
-                    mover.remaining = Math.min(limit, stats.ready());
-                    mover.nextBatch();
-                },
-                rejected -> {
-                    session.close();
-                    MessagingCallSupport.respondRejected(
-                            request, rejected.reason(), rejected.message());
-                });
+    void start(long readyNow, int limit) {
+        ready = readyNow;
+        remaining = Math.min(limit, readyNow);
+        nextBatch();
     }
 
     private void nextBatch() {
         batch.clear();
         batchBytes = 0;
-        // Stop if the client has disconnected. Messages already moved stay in the target.
-        boolean clientGone = request.http().response().closed();
         if (remaining == 0
                 || sourceEmpty
-                || clientGone
+                || isCancelled.getAsBoolean()
                 || !stopReason.isEmpty()
                 || movedBytes >= MAX_CALL_BYTES) {
             finish();
@@ -134,7 +120,7 @@ final class MessageMover {
     /// Copies the message unchanged. It is published only to the target queue, not routed through
     /// its exchange.
     private static ComposedMessage copy(StoredMessage message) {
-        MessageProperties properties = MessagingCallSupport.properties(message);
+        MessageProperties properties = message.decodeProperties();
         byte[] body = new byte[message.bodyBytes()];
         message.body().get(body);
         return new ComposedMessage(
@@ -179,11 +165,6 @@ final class MessageMover {
     }
 
     private void finish() {
-        session.close();
-        AdminAuditLog.log(
-                request.principal(),
-                "moving messages from queue %s to %s".formatted(source.name(), target.name()),
-                moved + " moved" + (stopReason.isEmpty() ? "" : ", then stopped: " + stopReason));
-        request.respond(200, new MovedJson(moved, ready, stopReason));
+        done.accept(new RequestClient.Moved(moved, ready, stopReason));
     }
 }

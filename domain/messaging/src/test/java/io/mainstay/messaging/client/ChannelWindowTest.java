@@ -1,4 +1,4 @@
-package io.mainstay.head.amqp;
+package io.mainstay.messaging.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,9 +1,6 @@
-package io.mainstay.head.amqp;
+package io.mainstay.messaging.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import io.mainstay.head.amqp.wire.AmqpException;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +20,7 @@ class UnackedDeliveryTableTest {
     private final TreeMap<Long, Long> held = new TreeMap<>();
     private long nextTag = 1;
 
-    private List<Long> remove(long tag, boolean multiple) throws AmqpException {
+    private List<Long> remove(long tag, boolean multiple) {
         List<Long> tags = new ArrayList<>();
         table.remove(
                 tag,
@@ -75,19 +72,17 @@ class UnackedDeliveryTableTest {
     }
 
     /// Picks any tag, including one that is not outstanding.
-    private void removeOne(Random random) throws AmqpException {
+    private void removeOne(Random random) {
         long tag = random.nextLong(nextTag + 2);
         if (model.containsKey(tag)) {
             assertThat(remove(tag, false)).containsExactly(tag);
             keep(tag, random);
         } else {
-            assertThatThrownBy(() -> remove(tag, false))
-                    .isInstanceOf(AmqpException.class)
-                    .hasMessageContaining("unknown delivery tag " + tag);
+            assertThat(table.remove(tag, false, (_, _, _) -> {})).isFalse();
         }
     }
 
-    private void removeNext(Random random) throws AmqpException {
+    private void removeNext(Random random) {
         Map.Entry<Long, Long> first = model.firstEntry();
         if (first != null) {
             assertThat(remove(first.getKey(), false)).containsExactly(first.getKey());
@@ -95,7 +90,7 @@ class UnackedDeliveryTableTest {
         }
     }
 
-    private void removeMany(Random random) throws AmqpException {
+    private void removeMany(Random random) {
         Long upTo = model.floorKey(random.nextLong(nextTag));
         if (upTo != null) {
             List<Long> expected = List.copyOf(model.headMap(upTo, true).keySet());

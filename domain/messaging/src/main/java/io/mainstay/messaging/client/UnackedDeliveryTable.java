@@ -1,7 +1,4 @@
-package io.mainstay.head.amqp;
-
-import io.mainstay.head.amqp.wire.AmqpException;
-import io.mainstay.head.amqp.wire.ReplyCode;
+package io.mainstay.messaging.client;
 
 import org.jspecify.annotations.Nullable;
 
@@ -11,12 +8,12 @@ import java.util.Arrays;
 ///
 /// Entries are sorted by tag. Settled entries are compacted away when the arrays are full, so one
 /// long-lived entry does not pin the space of later, settled ones. Each entry records the source of
-/// its delivery: a [ChannelConsumer], or the [io.mainstay.messaging.api.QueueView] of a
+/// its delivery: a consumer, or the [io.mainstay.messaging.api.QueueView] of a
 /// `basic.get`.
-final class UnackedDeliveryTable {
+public final class UnackedDeliveryTable {
 
     /// Receives removed entries in tag order.
-    interface RemovalListener {
+    public interface RemovalListener {
         void onRemoved(long tag, Object source, long sequence);
     }
 
@@ -40,12 +37,12 @@ final class UnackedDeliveryTable {
     private int count;
 
     /// Returns a tag for a delivery that needs no settlement.
-    long skipTag() {
+    public long skipTag() {
         return nextTag++;
     }
 
     /// Stores a delivery and returns its tag.
-    long add(Object source, long sequence) {
+    public long add(Object source, long sequence) {
         if (end == tags.length) {
             compact();
         }
@@ -60,23 +57,21 @@ final class UnackedDeliveryTable {
         count++;
     }
 
-    int count() {
+    public int count() {
         return count;
     }
 
     /// Removes one delivery, or all up to and including it. Tag 0 with `multiple` removes all.
     ///
-    /// @throws AmqpException 406 if no unacked delivery has that tag; nothing is removed then
-    void remove(long tag, boolean multiple, RemovalListener listener) throws AmqpException {
+    /// @return false if no unacked delivery has that tag; nothing is removed then
+    public boolean remove(long tag, boolean multiple, RemovalListener listener) {
         if (multiple && tag == 0) {
             removeBefore(end, listener);
-            return;
+            return true;
         }
         int at = find(tag);
         if (at < 0 || sources[at] == null) {
-            throw new AmqpException(
-                    ReplyCode.PRECONDITION_FAILED,
-                    "unknown delivery tag " + Long.toUnsignedString(tag));
+            return false;
         }
         if (multiple) {
             removeBefore(at + 1, listener);
@@ -84,6 +79,7 @@ final class UnackedDeliveryTable {
             removeAt(at, listener);
             advance();
         }
+        return true;
     }
 
     /// Tags are usually contiguous, so the index can be computed before falling back to a binary
@@ -131,7 +127,7 @@ final class UnackedDeliveryTable {
 
     /// Reinserts a removed entry after a transaction rollback. Fastest if the most recent entry is
     /// restored first.
-    void restore(long tag, Object source, long sequence) {
+    public void restore(long tag, Object source, long sequence) {
         int at = Arrays.binarySearch(tags, first, end, tag);
         if (at >= 0) {
             set(at, tag, source, sequence);

@@ -1,0 +1,141 @@
+package io.mainstay.head.amqp;
+
+import io.mainstay.access.api.Action;
+import io.mainstay.access.api.AuditLog;
+import io.mainstay.access.api.Authorizer;
+import io.mainstay.access.api.Principal;
+import io.mainstay.access.api.Resource;
+import io.mainstay.access.api.ResourceType;
+import io.mainstay.access.api.UserTags;
+import io.mainstay.head.amqp.wire.AmqpException;
+import io.mainstay.head.amqp.wire.ReplyCode;
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.messaging.api.TopicStreamGuard;
+import io.mainstay.messaging.api.TopologyView;
+import io.mainstay.messaging.client.ClientUser;
+
+import org.jspecify.annotations.Nullable;
+
+/// The user of a connection. It follows changes to its role and tags. Confined to the event loop.
+///
+/// A node without users allows everything. An ADMIN has full access to any virtual host where it
+/// has no explicit permission entry. A client that a network rule admits has full access to the
+/// virtual host of the rule's namespace, and none to others.
+final class AmqpUser implements ClientUser {
+
+    private final Authenticator users;
+    private final Principal loginUser;
+    private final String vhost;
+    private final Resource vhostResource;
+
+    /// The revision of the user database that the fields below were read from.
+    private long revision = -1;
+
+    /// The current state of the user, or `null` if it was deleted.
+    private @Nullable Principal user;
+
+    /// Whether the node has no users.
+    private boolean authDisabled;
+
+    /// @param loginUser the user that opened the connection
+    AmqpUser(Authenticator users, Principal loginUser, String vhost) {
+
+        this.users = users;
+        this.loginUser = loginUser;
+        this.vhost = vhost;
+        this.vhostResource = Resource.global(ResourceType.VHOST, vhost);
+    }
+
+    private @Nullable Principal currentUser() {
+        long current = users.revision();
+        if (current != revision) {
+            revision = current;
+            authDisabled = !users.isRequired();
+            user = users.refresh(loginUser);
+        }
+        return user;
+    }
+
+    @Override
+    public boolean exists() {
+        return currentUser() != null;
+    }
+
+    boolean isRevokedNetworkClient() {
+        return loginUser.networkClient() != null && !exists();
+    }
+
+    /// Returns the namespace of the user's locks and half messages.
+    ///
+    /// @throws AmqpException if it has changed since the connection was opened
+    String requireHome() throws AmqpException {
+        Principal current = currentUser();
+        if (current != null && !current.home().equals(loginUser.home())) {
+            throw new AmqpException(
+                    ReplyCode.ACCESS_REFUSED,
+                    "the home namespace of user '%s' has changed: open a new connection"
+                            .formatted(loginUser.name()));
+        }
+        return loginUser.home();
+    }
+
+    /// Whether the user may publish with another user's `user_id`.
+    boolean canImpersonate() {
+        Principal current = currentUser();
+        return current != null && current.tags().contains(UserTags.IMPERSONATOR);
+    }
+
+    @Override
+    public boolean canConnect(TopologyView view) {
+        Principal current = currentUser();
+        if (current == null
+                || !Authorizer.authorize(current, Action.MESSAGE, vhostResource).isAllowed()) {
+            return false;
+        }
+        if (hasFullAccess(view)
+                || (current.networkClient() == null
+                        && view.permission(current.name(), vhost) != null)) {
+            return true;
+        }
+        AuditLog.denied(current.name(), "access to " + vhostResource, "no permission");
+        return false;
+    }
+
+    @Override
+    public String name() {
+        return loginUser.name();
+    }
+
+    @Override
+    public boolean canAccessNamespace(String namespace) {
+        Principal current = currentUser();
+        return current != null && current.canAccess(namespace);
+    }
+
+    @Override
+    public @Nullable String findDenial(TopicStreamGuard.Topic topic) {
+        Principal current = currentUser();
+        Resource resource = new Resource(ResourceType.TOPIC, topic.namespace(), topic.name());
+        return current != null
+                        && Authorizer.authorize(current, Action.MESSAGE, resource).isAllowed()
+                ? null
+                : resource.toString();
+    }
+
+    @Override
+    public void auditDenial(String access) {
+        AuditLog.denied(loginUser.name(), access, "no permission");
+    }
+
+    @Override
+    public boolean hasFullAccess(TopologyView view) {
+        Principal current = currentUser();
+        if (current != null && current.networkClient() != null) {
+            return vhost.equals(current.openVhost());
+        }
+        return current != null
+                && (authDisabled
+                        || (Authorizer.isAllowed(current, Action.BYPASS_ACLS, vhostResource)
+                                && view.permission(current.name(), vhost) == null));
+    }
+}
