@@ -28,8 +28,10 @@ record LocalQueueProvider(
 
     @Override
     public boolean knowsQueues(int group, long newestQueue, long since) {
-        return newestQueue <= hosted.get(group).dispatcher().queues().newestQueue()
-                || since <= topologyNotifier.revision();
+        HostedQueueGroup hostedGroup = hosted.find(group);
+        return hostedGroup != null
+                && (newestQueue <= hostedGroup.dispatcher().queues().newestQueue()
+                        || since <= topologyNotifier.revision());
     }
 
     @Override

@@ -1,6 +1,9 @@
 package io.mainstay.messaging.service;
 
+import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.messaging.api.QueuePlacement;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Set;
@@ -14,15 +17,22 @@ import java.util.function.Supplier;
 /// @param all supplies the ids of all nodes, including this one
 /// @param reachable tests whether another node is reachable
 /// @param nodeNames maps a node id to its display name
+/// @param directory `null` if this node knows only its own replicas
 record MessagingClusterView(
         int self,
         Supplier<Set<Integer>> all,
         IntPredicate reachable,
-        IntFunction<String> nodeNames) {
+        IntFunction<String> nodeNames,
+        @Nullable GroupDirectory directory) {
 
     /// The view of a node that is not part of a cluster.
     static final MessagingClusterView NONE =
-            new MessagingClusterView(0, Set::of, node -> false, Integer::toString);
+            new MessagingClusterView(0, Set::of, node -> false, Integer::toString, null);
+
+    /// Returns the directory if it knows all raft groups, which it does from format level 5.
+    @Nullable GroupDirectory sharedDirectory() {
+        return directory != null && directory.isShared() ? directory : null;
+    }
 
     boolean isSingleNode() {
         return all.get().size() <= 1;

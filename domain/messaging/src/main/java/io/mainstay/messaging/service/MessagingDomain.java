@@ -9,10 +9,13 @@ import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
+import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.PeerCalls;
+import io.mainstay.kernel.placement.DataGroup;
+import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.messaging.api.MessageSpanFactory;
@@ -166,11 +169,30 @@ public final class MessagingDomain implements Domain {
                         services.find(TopicRecordAccess.class)
                                 .filter(topics -> topics.hasNamespace(namespace))
                                 .isPresent());
+        messaging.startOrphanedQueueCleanup(services.get(ServiceRuntime.class), this::lostGroups);
         services.register(Messaging.class, messaging);
         context.services().register(MessagingTotals.class, totals);
     }
 
-    /// Returns the nodes that were permanently removed from the cluster.
+    /// Returns the raft groups whose nodes were all removed from the cluster.
+    private Set<Integer> lostGroups() {
+        Set<Integer> lost = new TreeSet<>();
+        for (DataGroup group : context.dataGroups().view().byId().values()) {
+            if (group.state() == DataGroup.State.LOST) {
+                lost.add(group.id());
+            }
+        }
+        for (int node :
+                context.services()
+                        .find(ClusterManager.class)
+                        .map(MessagingDomain::removedNodes)
+                        .orElse(Set.of())) {
+            lost.add(GroupKind.SCRATCH.id(node));
+            lost.add(GroupKind.SINGLE.id(node));
+        }
+        return lost;
+    }
+
     private static Set<Integer> removedNodes(ClusterManager cluster) {
         Set<Integer> former = new TreeSet<>(cluster.members().former().keySet());
         former.removeAll(cluster.members().byNode().keySet());
@@ -188,13 +210,15 @@ public final class MessagingDomain implements Domain {
         messaging.connectToPeers(
                 calls,
                 CallKind.QUEUES,
-                () -> cluster.map(present -> present.members().byNode().keySet()).orElse(Set.of()),
-                self,
-                node -> cluster.map(present -> present.isReachable(node)).orElse(false),
-                node -> cluster.map(present -> present.nameOf(node)).orElse("" + node),
+                new MessagingClusterView(
+                        self,
+                        () ->
+                                cluster.map(present -> present.members().byNode().keySet())
+                                        .orElse(Set.of()),
+                        node -> cluster.map(present -> present.isReachable(node)).orElse(false),
+                        node -> cluster.map(present -> present.nameOf(node)).orElse("" + node),
+                        context.services().find(GroupDirectory.class).orElse(null)),
                 Duration.ofMillis(context.settings().number(LEADER_TIMEOUT.key())));
-        cluster.ifPresent(
-                present -> messaging.startOrphanedQueueCleanup(() -> removedNodes(present)));
     }
 
     @Override

@@ -38,7 +38,6 @@ import io.mainstay.messaging.service.HostedQueueGroups.HostedQueueGroup;
 import io.mainstay.messaging.topic.TopicStreamService;
 import io.mainstay.messaging.topology.state.TopologyMachine;
 import io.mainstay.platform.Platform;
-import io.mainstay.platform.Threads;
 import io.mainstay.platform.WorkerPool;
 
 import org.jspecify.annotations.Nullable;
@@ -54,8 +53,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
-import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /// Assembles messaging on this node's raft groups and implements [Messaging]. Each group that
@@ -104,7 +101,6 @@ public final class MessagingService implements Messaging, AutoCloseable {
     private @Nullable WorkerPool readers;
 
     private volatile DirectReplyForwarder replyForwarder = DirectReplyForwarder.NONE;
-    private Threads.@Nullable Handle orphanTicker;
 
     /// Creates the service without tracing.
     public MessagingService(Platform platform, Duration consumerTimeout) {
@@ -244,7 +240,7 @@ public final class MessagingService implements Messaging, AutoCloseable {
                 hosted.remove(group.id());
                 machine.setListener(null);
                 router.onReplicaRemoved(hostedGroup);
-                ticker.drain(dispatcher);
+                dispatcher.onReplicaRemoved();
             }
         };
     }
@@ -253,23 +249,13 @@ public final class MessagingService implements Messaging, AutoCloseable {
     /// Call it before [#start].
     ///
     /// @param kind the kind of peer call that is reserved for messaging
-    /// @param nodes supplies the raft ids of all nodes
-    /// @param self this node's raft id
-    /// @param reachable tests whether a node is reachable
-    /// @param nodeNames maps a node id to its display name
     /// @param timeout how long clients wait for a queue without a leader
     void connectToPeers(
-            PeerCalls calls,
-            CallKind kind,
-            Supplier<Set<Integer>> nodes,
-            int self,
-            IntPredicate reachable,
-            IntFunction<String> nodeNames,
-            Duration timeout) {
+            PeerCalls calls, CallKind kind, MessagingClusterView nodes, Duration timeout) {
         router.connectToPeers(
                 calls,
                 kind,
-                new MessagingClusterView(self, nodes, reachable, nodeNames),
+                nodes,
                 new LocalQueueProvider(hosted, topologyNotifier, this::topologyView),
                 timeout,
                 ticker::requestTick);
@@ -294,18 +280,13 @@ public final class MessagingService implements Messaging, AutoCloseable {
         return topics;
     }
 
-    /// Starts the periodic deletion of queues whose only replica was on a removed node.
+    /// Starts the periodic deletion of queues whose replicas were all on removed nodes.
     ///
-    /// @param removedNodes supplies the raft ids of the removed nodes
-    void startOrphanedQueueCleanup(Supplier<Set<Integer>> removedNodes) {
+    /// @param lostGroups supplies the ids of the raft groups that will never have a replica again
+    void startOrphanedQueueCleanup(ServiceRuntime runtime, Supplier<Set<Integer>> lostGroups) {
         OrphanedQueueCleanup cleanup =
-                new OrphanedQueueCleanup(removedNodes, this::topologyView, router::deleteQueue);
-        orphanTicker =
-                platform.threads()
-                        .every(
-                                "mainstay-lost-queues",
-                                ORPHAN_CHECK_INTERVAL,
-                                cleanup::deleteOrphanedQueues);
+                new OrphanedQueueCleanup(lostGroups, this::topologyView, router::deleteQueue);
+        runtime.every(ORPHAN_CHECK_INTERVAL, cleanup::deleteOrphanedQueues);
     }
 
     private void deleteIndexFiles(int group) {
@@ -353,12 +334,12 @@ public final class MessagingService implements Messaging, AutoCloseable {
 
     @Override
     public boolean isAvailable(QueueView queue) {
-        return router.isAvailable(queue);
+        return router.isAvailable(queue.group());
     }
 
     @Override
     public @Nullable QueuePlacement placement(QueueView queue) {
-        return router.placement(queue);
+        return router.placement(queue.group());
     }
 
     @Override
@@ -392,9 +373,7 @@ public final class MessagingService implements Messaging, AutoCloseable {
         queues.close();
         ticker.close();
         stats.close();
-        if (orphanTicker != null) {
-            orphanTicker.close();
-        }
+
         router.close();
         if (readers != null) {
             readers.close();

@@ -1,6 +1,5 @@
 package io.mainstay.messaging.service;
 
-import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyView;
@@ -14,39 +13,39 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Deletes queues whose only replica was on a node that has been removed from the cluster. Every
+/// Deletes queues whose replicas were all on nodes that have been removed from the cluster. Every
 /// node does this; the deletion is idempotent. Confined to one thread.
 final class OrphanedQueueCleanup {
 
     private static final Logger LOG = LoggerFactory.getLogger(OrphanedQueueCleanup.class);
 
-    private final Supplier<Set<Integer>> removedNodes;
+    private final Supplier<Set<Integer>> lostGroups;
     private final Supplier<TopologyView> topology;
     private final BiConsumer<QueueView, Consumer<TopologyOutcome>> delete;
 
-    /// The removed nodes whose queues have been deleted.
-    private volatile Set<Integer> cleanedNodes = Set.of();
+    /// The lost groups whose queues have been deleted.
+    private volatile Set<Integer> cleanedGroups = Set.of();
 
-    /// @param removedNodes supplies the raft ids of permanently removed nodes
+    /// @param lostGroups supplies the ids of the raft groups that will never have a replica again
     OrphanedQueueCleanup(
-            Supplier<Set<Integer>> removedNodes,
+            Supplier<Set<Integer>> lostGroups,
             Supplier<TopologyView> topology,
             BiConsumer<QueueView, Consumer<TopologyOutcome>> delete) {
-        this.removedNodes = removedNodes;
+        this.lostGroups = lostGroups;
         this.topology = topology;
         this.delete = delete;
     }
 
     /// Called periodically.
     void deleteOrphanedQueues() {
-        Set<Integer> current = removedNodes.get();
-        if (current.equals(cleanedNodes)) {
+        Set<Integer> current = lostGroups.get();
+        if (current.equals(cleanedGroups)) {
             return;
         }
-        cleanedNodes = current;
+        cleanedGroups = current;
         for (VhostView vhost : topology.get().vhosts()) {
             for (QueueView queue : vhost.queues()) {
-                if (current.contains(GroupKind.ownerNode(queue.group()))) {
+                if (current.contains(queue.group())) {
                     delete.accept(queue, outcome -> onDeleteOutcome(queue, outcome));
                 }
             }
@@ -56,12 +55,12 @@ final class OrphanedQueueCleanup {
     private void onDeleteOutcome(QueueView queue, TopologyOutcome outcome) {
         if (outcome instanceof TopologyOutcome.Done) {
             LOG.warn(
-                    "Deleted queue '{}' in vhost '{}': its only replica was on a node that was removed from the cluster",
+                    "Deleted queue '{}' in vhost '{}': all its replicas were on nodes that were removed from the cluster",
                     queue.name(),
                     queue.vhost());
         } else {
             // Retry at the next check.
-            cleanedNodes = Set.of();
+            cleanedGroups = Set.of();
         }
     }
 }

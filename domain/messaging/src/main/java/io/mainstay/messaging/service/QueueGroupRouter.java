@@ -5,6 +5,8 @@ import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroup.GroupStatus;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.PeerCalls;
+import io.mainstay.kernel.placement.GroupDirectory;
+import io.mainstay.kernel.placement.GroupState;
 import io.mainstay.messaging.api.QueuePlacement;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.Topology;
@@ -113,13 +115,11 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
                         group, localSession, executor, () -> nodes.isSingleNode());
     }
 
-    /// Whether only this node can lead the group.
+    /// Whether only this node can lead the group. In a cluster, even a data group with one replica
+    /// can move at any time.
     private boolean isLocalOnly(int group) {
         HostedQueueGroup hostedGroup = hosted.find(group);
-        return hostedGroup != null
-                && (GroupKind.ownerNode(group) > 0
-                        || nodes.isSingleNode()
-                        || hostedGroup.group().status().voters().equals(List.of(nodes.self())));
+        return hostedGroup != null && (GroupKind.ownerNode(group) > 0 || nodes.isSingleNode());
     }
 
     @Override
@@ -140,17 +140,24 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
     }
 
     /// See [Messaging#isAvailable].
-    boolean isAvailable(QueueView queue) {
-        HostedQueueGroup hostedGroup = hosted.find(queue.group());
+    boolean isAvailable(int group) {
+        HostedQueueGroup hostedGroup = hosted.find(group);
         RemoteQueueService remote = remoteQueues;
         return hostedGroup != null && hostedGroup.dispatcher().isLeader()
-                || remote != null && remote.isLeaderReachable(queue.group());
+                || remote != null && remote.isLeaderReachable(group);
     }
 
     /// See [Messaging#placement].
-    @Nullable QueuePlacement placement(QueueView queue) {
-        HostedQueueGroup hostedGroup = hosted.find(queue.group());
-        int hostNode = GroupKind.ownerNode(queue.group());
+    @Nullable QueuePlacement placement(int group) {
+        HostedQueueGroup hostedGroup = hosted.find(group);
+        int hostNode = GroupKind.ownerNode(group);
+        GroupDirectory directory = nodes.sharedDirectory();
+        if (directory != null && hostNode < 0 && !nodes.isSingleNode()) {
+            GroupState state = directory.group(group);
+            return state == null
+                    ? nodes.placement(List.of(), -1)
+                    : nodes.placement(state.voters(), state.leader());
+        }
         if (nodes.isSingleNode() || hostedGroup == null && hostNode < 0) {
             return null;
         }
@@ -167,7 +174,7 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
             return true;
         }
         GroupStatus status = hostedGroup.group().status();
-        return status.role() == RaftGroup.Role.FOLLOWER && status.leader() != nodes.self();
+        return status.role().hasLeader() && status.leader() != nodes.self();
     }
 
     /// Returns the listener that reports a group's leadership changes to its dispatcher and to the
@@ -200,6 +207,10 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
 
     /// Called when this node has lost its replica of a group.
     void onReplicaRemoved(HostedQueueGroup removed) {
+        RemoteQueueService remote = remoteQueues;
+        if (remote != null) {
+            enableLeaderForwarding(removed, remote);
+        }
         forwarding.remove(removed.clientIngress());
     }
 

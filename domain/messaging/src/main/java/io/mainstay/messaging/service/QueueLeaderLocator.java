@@ -2,6 +2,8 @@ package io.mainstay.messaging.service;
 
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup.GroupStatus;
+import io.mainstay.kernel.placement.GroupDirectory;
+import io.mainstay.kernel.placement.GroupState;
 import io.mainstay.messaging.api.TopologyView;
 import io.mainstay.messaging.queue.leader.QueueDispatcher;
 import io.mainstay.messaging.queue.remote.QueueClusterView;
@@ -29,10 +31,20 @@ final class QueueLeaderLocator implements QueueClusterView {
         this.topology = topology;
     }
 
-    /// For a replicated group without a local replica, tries the nodes round-robin, since any of
-    /// them may know the leader.
     @Override
     public @Nullable Leader leader(int group) {
+        GroupDirectory directory = nodes.sharedDirectory();
+        if (directory == null || GroupKind.ownerNode(group) > 0) {
+            return leaderWithoutDirectory(group);
+        }
+        GroupState state = directory.group(group);
+        return state == null || state.leader() < 0
+                ? null
+                : new Leader(state.leader(), state.term());
+    }
+
+    /// For a replicated group without a local replica, tries the nodes round-robin.
+    private @Nullable Leader leaderWithoutDirectory(int group) {
         HostedQueueGroup hostedGroup = hosted.find(group);
         if (hostedGroup != null) {
             GroupStatus status = hostedGroup.group().status();
@@ -66,6 +78,8 @@ final class QueueLeaderLocator implements QueueClusterView {
     @Override
     public @Nullable QueueDispatcher localReplica(int group) {
         HostedQueueGroup hostedGroup = hosted.find(group);
-        return hostedGroup == null ? null : hostedGroup.dispatcher();
+        return hostedGroup == null || !hostedGroup.group().status().voters().contains(nodes.self())
+                ? null
+                : hostedGroup.dispatcher();
     }
 }

@@ -5,17 +5,18 @@ import io.mainstay.messaging.api.MessageCounts;
 import io.mainstay.messaging.api.QueueStats;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyView;
-import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.queue.remote.QueueStatsPage;
 import io.mainstay.platform.Threads;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /// Holds the latest stats of every queue. The dispatchers on this node report theirs after each
@@ -25,12 +26,18 @@ final class QueueStatsRegistry implements AutoCloseable {
     /// The maximum age of the stats of queues on other nodes.
     private static final Duration STATS_POLL_INTERVAL = Duration.ofSeconds(2);
 
+    private record LocalStats(int group, QueueStats stats) {}
+
     private final HostedQueueGroups hosted;
     private final Supplier<TopologyView> topology;
-    private final Map<Long, QueueStats> stats = new ConcurrentHashMap<>();
+    private final Map<Long, LocalStats> stats = new ConcurrentHashMap<>();
     private final MessageCountAccumulator messageCounts = new MessageCountAccumulator();
     private final StreamReaderStats streamReaderStats = new StreamReaderStats();
-    private volatile @Nullable RemoteQueueStatsCache remoteStats;
+
+    /// The last stats that any leader reported. They outlast its leadership, so that a queue does not
+    /// appear empty until its next leader reports.
+    private final Map<Long, QueueStats> lastReported = new ConcurrentHashMap<>();
+
     private Threads.@Nullable Handle statsTicker;
 
     QueueStatsRegistry(HostedQueueGroups hosted, Supplier<TopologyView> topology) {
@@ -40,47 +47,69 @@ final class QueueStatsRegistry implements AutoCloseable {
 
     /// Starts exchanging stats with the other nodes.
     void startClusterSync(PeerRpc rpc, Threads threads) {
-        RemoteQueueStatsCache queueStats =
-                new RemoteQueueStatsCache(rpc, QueueStatsPage.LEADER_STATS, this::leaderStats);
-        remoteStats = queueStats;
-        RemoteQueueStatsCache readerStats = streamReaderStats.startClusterSync(rpc);
+        QueueStatsPoller leaders =
+                new QueueStatsPoller(
+                        rpc,
+                        QueueStatsPage.LEADER_STATS,
+                        this::leaderStats,
+                        (_, reported) -> lastReported.putAll(reported));
+        Runnable pollReaders = streamReaderStats.startClusterSync(rpc);
         statsTicker =
                 threads.every(
                         "mainstay-remote-stats",
                         STATS_POLL_INTERVAL,
                         () -> {
-                            queueStats.refresh();
-                            readerStats.refresh();
+                            if (!rpc.transport().others().isEmpty()) {
+                                prune();
+                            }
+                            leaders.refresh();
+                            pollReaders.run();
                         });
     }
 
-    private SortedMap<Long, QueueStats> leaderStats() {
-        SortedMap<Long, QueueStats> local = new TreeMap<>();
+    /// Removes the stats of deleted queues, and retires those of queues that this node no longer leads.
+    private void prune() {
         TopologyView view = topology.get();
+        LongFunction<@Nullable QueueView> queues = lookupIn(view);
+        lastReported.keySet().removeIf(id -> queues.apply(id) == null);
+        streamReaderStats.removeIf(id -> topology.get().queue(id) == null);
         stats.forEach(
-                (id, current) -> {
-                    QueueView queue = view.queue(id);
-                    if (queue != null && hosted.isLeaderOf(queue.group())) {
-                        local.put(id, current);
+                (id, local) -> {
+                    if (!hosted.isLeaderOf(local.group) && stats.remove(id, local)) {
+                        lastReported.put(id, local.stats);
                     }
                 });
-        // The queues of delayed exchanges cannot be looked up by id.
-        for (VhostView vhost : view.vhosts()) {
-            for (QueueView queue : vhost.delayQueues()) {
-                if (hosted.isLeaderOf(queue.group())) {
-                    local.put(queue.id(), stats.getOrDefault(queue.id(), QueueStats.NONE));
-                }
-            }
-        }
-        return local;
+    }
+
+    /// Also finds the queues of delayed exchanges, which the view cannot look up by id.
+    private static LongFunction<@Nullable QueueView> lookupIn(TopologyView view) {
+        Map<Long, QueueView> delayQueues = new HashMap<>();
+        view.vhosts()
+                .forEach(
+                        vhost ->
+                                vhost.delayQueues()
+                                        .forEach(queue -> delayQueues.put(queue.id(), queue)));
+        return id -> delayQueues.containsKey(id) ? delayQueues.get(id) : view.queue(id);
+    }
+
+    private SortedMap<Long, QueueStats> leaderStats() {
+        SortedMap<Long, QueueStats> led = new TreeMap<>();
+        stats.forEach(
+                (id, local) -> {
+                    if (hosted.isLeaderOf(local.group)) {
+                        led.put(id, local.stats);
+                    }
+                });
+        return led;
     }
 
     /// Returns a queue's latest stats, whichever node leads it.
     QueueStats statsOf(QueueView queue) {
-        RemoteQueueStatsCache remote = hosted.isLeaderOf(queue.group()) ? null : remoteStats;
-        QueueStats reported = remote == null ? null : remote.find(queue.id());
+        LocalStats local = stats.get(queue.id());
         QueueStats atLeader =
-                reported == null ? stats.getOrDefault(queue.id(), QueueStats.NONE) : reported;
+                local != null
+                        ? local.stats
+                        : lastReported.getOrDefault(queue.id(), QueueStats.NONE);
         return queue.type() == QueueView.Type.STREAM
                 ? streamReaderStats.addTo(queue.id(), atLeader)
                 : atLeader;
@@ -91,8 +120,8 @@ final class QueueStatsRegistry implements AutoCloseable {
     }
 
     void reportStats(QueueView queue, QueueStats now) {
-        QueueStats before = stats.put(queue.id(), now);
-        messageCounts.add(queue.type(), now, before == null ? QueueStats.NONE : before);
+        LocalStats before = stats.put(queue.id(), new LocalStats(queue.group(), now));
+        messageCounts.add(queue.type(), now, before == null ? QueueStats.NONE : before.stats);
     }
 
     void reportReplicaStats(QueueView stream, QueueStats readers) {

@@ -7,8 +7,6 @@ import io.mainstay.platform.Threads;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 
 /// Runs the thread that drives the timers and timeouts of all dispatchers and remote sessions on
 /// this node. It ticks less often while nothing is due. Thread-safe.
@@ -19,12 +17,6 @@ final class QueueTicker implements AutoCloseable {
 
     private static final Duration IDLE_TICK = Duration.ofMillis(QueueDispatcher.IDLE_TICK_MS);
 
-    /// Longer than any request waits in a dispatcher.
-    private static final long DRAIN_MS = 30_000;
-
-    private record Draining(QueueDispatcher dispatcher, long untilMs) {}
-
-    private final List<Draining> draining = new CopyOnWriteArrayList<>();
     private final HostedQueueGroups hosted;
     private final QueueGroupRouter router;
     private volatile Threads.@Nullable Ticker ticker;
@@ -45,21 +37,9 @@ final class QueueTicker implements AutoCloseable {
             hostedGroup.readBarrier().tick();
             busy |= hostedGroup.dispatcher().tick();
         }
-        for (Draining each : draining) {
-            each.dispatcher.tick();
-            if (router.monotonicMs() > each.untilMs) {
-                draining.remove(each);
-            }
-        }
+
         busy |= router.tick();
         return busy;
-    }
-
-    /// Keeps ticking the dispatcher of a removed replica for a while. Its ticks reject the remaining
-    /// requests, and send its stream consumers to the leader.
-    void drain(QueueDispatcher dispatcher) {
-        draining.add(new Draining(dispatcher, router.monotonicMs() + DRAIN_MS));
-        requestTick();
     }
 
     /// Requests a tick within milliseconds. Does nothing before [#start].

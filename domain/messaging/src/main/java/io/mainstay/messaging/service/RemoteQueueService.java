@@ -29,9 +29,6 @@ import java.util.function.Supplier;
 
 /// Connects this node's clients to queues that any node may lead, and serves the queues that this
 /// node leads to all nodes.
-///
-/// An unreplicated raft group is hosted on one node. An exclusive or non-durable queue is on the
-/// node that declared it, and any other unreplicated queue is on the first node.
 final class RemoteQueueService implements AutoCloseable {
 
     private static final Duration PING_INTERVAL = Duration.ofSeconds(1);

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongPredicate;
 
 /// Collects the stats of stream consumers that nodes serve from their local replicas. A stream's
 /// leader does not know about these consumers. Thread-safe.
@@ -17,18 +18,27 @@ final class StreamReaderStats {
     /// By stream id.
     private final Map<Long, QueueStats> localStats = new ConcurrentHashMap<>();
 
-    private volatile @Nullable RemoteQueueStatsCache remoteStats;
+    /// By node, then by stream id.
+    private final Map<Integer, Map<Long, QueueStats>> remoteStats = new ConcurrentHashMap<>();
 
     /// Starts exchanging these stats with the other nodes.
     ///
-    /// @return the cache, which the caller must [refresh][RemoteQueueStatsCache#refresh] every few
-    ///     seconds
-    RemoteQueueStatsCache startClusterSync(PeerRpc rpc) {
-        RemoteQueueStatsCache remote =
-                new RemoteQueueStatsCache(
-                        rpc, QueueStatsPage.REPLICA_READER_STATS, () -> new TreeMap<>(localStats));
-        remoteStats = remote;
-        return remote;
+    /// @return polls them; run it every few seconds
+    Runnable startClusterSync(PeerRpc rpc) {
+        QueueStatsPoller poller =
+                new QueueStatsPoller(
+                        rpc,
+                        QueueStatsPage.REPLICA_READER_STATS,
+                        () -> new TreeMap<>(localStats),
+                        remoteStats::put);
+        return () -> {
+            remoteStats.keySet().retainAll(rpc.transport().others());
+            poller.refresh();
+        };
+    }
+
+    void removeIf(LongPredicate isDeleted) {
+        localStats.keySet().removeIf(isDeleted::test);
     }
 
     /// @return the previous stats
@@ -45,11 +55,8 @@ final class StreamReaderStats {
     /// @param leaderStats the stream's stats as reported by its leader
     QueueStats addTo(long stream, QueueStats leaderStats) {
         QueueStats sum = add(leaderStats, localStats.get(stream));
-        RemoteQueueStatsCache remote = remoteStats;
-        if (remote != null) {
-            for (QueueStats nodeStats : remote.fromAllNodes(stream)) {
-                sum = add(sum, nodeStats);
-            }
+        for (Map<Long, QueueStats> nodeStats : remoteStats.values()) {
+            sum = add(sum, nodeStats.get(stream));
         }
         return sum;
     }

@@ -169,6 +169,7 @@ class LeaderChangeTest {
     @Test
     void clientsConnectedBeforeReplicationSurviveFailover() throws Exception {
         MessagingTestNode first = nodes.node(1);
+        first.members = Set.of(1);
         publishAndConsumeDuring(
                 "old",
                 first,

@@ -59,6 +59,9 @@ final class MessagingTestNode implements AutoCloseable {
     private @Nullable TopologyService topology;
     private boolean closed;
 
+    /// The nodes that this one knows of.
+    volatile Set<Integer> members = ALL;
+
     /// @param first the node to join, or `null` if this is the first node
     MessagingTestNode(int id, Path directory, @Nullable MessagingTestNode first) throws Exception {
         this.id = id;
@@ -117,10 +120,8 @@ final class MessagingTestNode implements AutoCloseable {
         messaging.connectToPeers(
                 link.calls(),
                 CallKind.PROBE,
-                () -> ALL,
-                id,
-                link::isConnected,
-                Integer::toString,
+                new MessagingClusterView(
+                        id, () -> members, link::isConnected, Integer::toString, null),
                 TIMEOUT);
         assertThat(
                         messaging.start(
@@ -134,6 +135,7 @@ final class MessagingTestNode implements AutoCloseable {
 
     /// Makes another node a voter in all replicated raft groups.
     void promoteToVoter(MessagingTestNode other) {
+        members = ALL;
         for (int group : new int[] {GroupKind.META.id(1), GroupKind.DATA.id(1)}) {
             await().atMost(TIMEOUT)
                     .until(

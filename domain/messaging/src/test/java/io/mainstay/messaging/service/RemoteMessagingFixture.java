@@ -63,10 +63,12 @@ final class RemoteMessagingFixture implements QueueGroupAccess, AutoCloseable {
         leaderMessaging.connectToPeers(
                 leaderLink.calls(),
                 CallKind.PROBE,
-                () -> Set.of(LEADER_NODE, CLIENT_NODE),
-                LEADER_NODE,
-                leaderLink::isConnected,
-                Integer::toString,
+                new MessagingClusterView(
+                        LEADER_NODE,
+                        () -> Set.of(LEADER_NODE, CLIENT_NODE),
+                        leaderLink::isConnected,
+                        Integer::toString,
+                        null),
                 TIMEOUT);
         remoteQueues =
                 new RemoteQueueService(

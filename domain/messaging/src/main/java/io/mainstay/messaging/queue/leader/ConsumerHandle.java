@@ -235,7 +235,7 @@ final class ConsumerHandle implements QueueConsumer {
         if (readsReplica) {
             // The subscription may not have started yet.
             cancelled = true;
-            dispatcher.submit(() -> remove(done));
+            dispatcher.requestOnReplica(() -> remove(done), () -> execute(done));
             return;
         }
         dispatcher.requestTeardown(

@@ -30,14 +30,16 @@ final class DispatcherInbox {
         /// Closes something that ends with the leadership anyway. Does not wait for a leader.
         TEARDOWN,
         /// Waits neither for a leader nor for the recovery of unacked messages.
-        URGENT
+        URGENT,
+        /// Needs this replica, but not its leadership. Rejected only if the replica is removed.
+        REPLICA
     }
 
     private record Request(Runnable work, Runnable reject, Kind kind) implements Runnable {
 
         /// Rejects the request if `all` is set or its kind does not wait for a leader.
         boolean rejectIf(boolean all) {
-            if (all || kind == Kind.TEARDOWN || kind == Kind.URGENT) {
+            if ((all && kind != Kind.REPLICA) || kind == Kind.TEARDOWN || kind == Kind.URGENT) {
                 QueueDispatcher.runSafely(reject);
                 return true;
             }
@@ -108,6 +110,23 @@ final class DispatcherInbox {
         }
     }
 
+    /// Rejects all requests and drops the other tasks, because no iteration will run. Any thread.
+    void rejectAll() {
+        while (true) {
+            Runnable work;
+            // The lock keeps the ticker from rejecting the same request.
+            synchronized (tasks) {
+                work = tasks.poll();
+            }
+            if (work == null) {
+                return;
+            }
+            if (work instanceof Request request) {
+                QueueDispatcher.runSafely(request.reject);
+            }
+        }
+    }
+
     /// Runs the tasks that can run now. Apply thread only.
     ///
     /// @param recovering whether unacked messages are being recovered; ordinary requests then wait
@@ -121,6 +140,7 @@ final class DispatcherInbox {
         for (Iterator<Runnable> iterator = tasks.iterator(); iterator.hasNext(); ) {
             Runnable work = iterator.next();
             if (!(work instanceof Request request)
+                    || request.kind == Kind.REPLICA
                     || leader && (request.kind == Kind.RESUME || request.kind == Kind.URGENT)) {
                 iterator.remove();
                 QueueDispatcher.runSafely(work);

@@ -74,6 +74,8 @@ public final class QueueDispatcher {
 
     private boolean iterating;
 
+    private volatile boolean removed;
+
     public QueueDispatcher(RaftGroup group, QueueMachine machine, DispatcherContext context) {
         this.group = group;
         this.machine = machine;
@@ -156,6 +158,10 @@ public final class QueueDispatcher {
     /// Returns whether this node is the group's leader. Any thread.
     public boolean isLeader() {
         return inbox.isLeader();
+    }
+
+    boolean isRemoved() {
+        return removed;
     }
 
     /// See [RaftGroup#isReplicated].
@@ -258,8 +264,10 @@ public final class QueueDispatcher {
     /// Like [#submit], but does not wake the apply thread. The task runs in the next iteration, at
     /// the latest after the next tick.
     void submitLazily(Runnable work) {
-        inbox.add(work);
-        context.requestTick();
+        if (!removed) {
+            inbox.add(work);
+            context.requestTick();
+        }
     }
 
     /// Like [#submit], but waits until this node is the leader. A request that waits too long is
@@ -287,6 +295,11 @@ public final class QueueDispatcher {
         request(work, onUnavailable, DispatcherInbox.Kind.URGENT);
     }
 
+    /// Like [#submit], but runs `onRemoved` instead, on any thread, if the replica is removed.
+    void requestOnReplica(Runnable work, Runnable onRemoved) {
+        request(work, onRemoved, DispatcherInbox.Kind.REPLICA);
+    }
+
     private void request(Runnable work, Runnable reject, DispatcherInbox.Kind kind) {
         inbox.add(work, reject, kind);
         schedule();
@@ -294,7 +307,9 @@ public final class QueueDispatcher {
 
     /// Schedules an iteration. Any thread.
     void schedule() {
-        if (scheduled.compareAndSet(false, true)) {
+        if (removed) {
+            inbox.rejectAll();
+        } else if (scheduled.compareAndSet(false, true)) {
             group.execute(
                     this::runIteration,
                     () -> {
@@ -378,6 +393,15 @@ public final class QueueDispatcher {
         timers.cancelLeaderTimers();
         housekeeper.onLeadershipLost();
         iterationAfterMs = Long.MAX_VALUE;
+    }
+
+    /// Called when the replica was removed from this node and runs no more iterations. Rejects all
+    /// present and later requests and cancels the stream consumers, so that their sessions move to
+    /// the leader. The dispatcher needs no more ticks.
+    public void onReplicaRemoved() {
+        removed = true;
+        inbox.rejectAll();
+        streamReplicas.onReplicaRemoved();
     }
 
     // --- iterations -----------------------------------------------------------------------------

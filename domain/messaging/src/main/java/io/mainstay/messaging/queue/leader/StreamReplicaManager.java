@@ -67,6 +67,9 @@ final class StreamReplicaManager {
         /// group is permanently fenced.
         final Runnable onTimeout;
 
+        /// Runs instead of all others, on any thread, if the replica is removed.
+        final Runnable onRemoved;
+
         final long deadlineMs;
         volatile boolean retry;
 
@@ -74,7 +77,9 @@ final class StreamReplicaManager {
                 Runnable onCaughtUp,
                 @Nullable Runnable onNoLeader,
                 Runnable onTimeout,
+                Runnable onRemoved,
                 long deadlineMs) {
+            this.onRemoved = onRemoved;
             this.onCaughtUp = onCaughtUp;
             this.onNoLeader = onNoLeader;
             this.onTimeout = onTimeout;
@@ -102,7 +107,7 @@ final class StreamReplicaManager {
         // These offsets do not depend on the latest message, so they work without a leader.
         boolean independentOfTail =
                 from instanceof StreamOffset.First || from instanceof StreamOffset.At;
-        awaitCaughtUp(start, independentOfTail ? start : null, redirect);
+        awaitCaughtUp(start, independentOfTail ? start : null, redirect, redirect);
     }
 
     /// Returns the stream for a new consumer; `null` if it is deleted.
@@ -204,12 +209,16 @@ final class StreamReplicaManager {
 
     /// See [CatchUpWait].
     private void awaitCaughtUp(
-            Runnable onCaughtUp, @Nullable Runnable onNoLeader, Runnable onTimeout) {
+            Runnable onCaughtUp,
+            @Nullable Runnable onNoLeader,
+            Runnable onTimeout,
+            Runnable onRemoved) {
         CatchUpWait catchUp =
                 new CatchUpWait(
                         onCaughtUp,
                         onNoLeader,
                         onTimeout,
+                        onRemoved,
                         dispatcher.context().monotonicMs() + CATCH_UP_TIMEOUT_MS);
         waits.add(catchUp);
         requestReadIndex(catchUp);
@@ -219,7 +228,9 @@ final class StreamReplicaManager {
         group.awaitReadable(
                 () -> complete(catchUp, catchUp.onCaughtUp),
                 reason -> {
-                    if (catchUp.onNoLeader == null) {
+                    if (group.isRemoved()) {
+                        complete(catchUp, catchUp.onRemoved);
+                    } else if (catchUp.onNoLeader == null) {
                         catchUp.retry = true;
                     } else {
                         complete(catchUp, catchUp.onNoLeader);
@@ -231,11 +242,11 @@ final class StreamReplicaManager {
         if (!waits.remove(catchUp)) {
             return;
         }
-        if (group.isPermanentlyFenced()) {
+        if (isStopped()) {
             // A permanently fenced group runs no more iterations.
             catchUp.onTimeout.run();
         } else {
-            dispatcher.submit(callback);
+            dispatcher.requestOnReplica(callback, catchUp.onRemoved);
         }
     }
 
@@ -249,7 +260,7 @@ final class StreamReplicaManager {
                 requestReadIndex(catchUp);
             }
         }
-        if (group.isPermanentlyFenced()) {
+        if (isStopped()) {
             if (hasConsumers) {
                 // Safe on this thread: no more iterations run.
                 redirectConsumers();
@@ -261,8 +272,24 @@ final class StreamReplicaManager {
             lagCheckedAtMs = nowMs;
             checkingLag = true;
             // Without a leader, no other node could deliver more, so the check passes.
-            awaitCaughtUp(this::onLagCheckPassed, this::onLagCheckPassed, this::redirectConsumers);
+            awaitCaughtUp(
+                    this::onLagCheckPassed,
+                    this::onLagCheckPassed,
+                    this::redirectConsumers,
+                    () -> {});
         }
+    }
+
+    /// A replica that is being removed is fenced too, but may still be in its last iteration.
+    private boolean isStopped() {
+        return group.isPermanentlyFenced() && !group.isRemoved();
+    }
+
+    /// Sends all consumers to the leader. Any thread, after the last iteration.
+    void onReplicaRemoved() {
+        waits.forEach(catchUp -> complete(catchUp, catchUp.onRemoved));
+        redirectConsumers();
+        dispatcher.flushOutboxes();
     }
 
     private void onLagCheckPassed() {

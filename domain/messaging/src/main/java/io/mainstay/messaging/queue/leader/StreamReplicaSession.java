@@ -31,6 +31,11 @@ public final class StreamReplicaSession {
         return handle;
     }
 
+    /// Whether the session's replica was removed from this node.
+    public boolean isRemoved() {
+        return dispatcher.isRemoved();
+    }
+
     /// Cancels all consumers.
     public void close() {
         outbox.close();

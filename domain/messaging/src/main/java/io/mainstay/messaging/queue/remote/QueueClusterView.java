@@ -22,7 +22,7 @@ public interface QueueClusterView {
     boolean hasQueue(long id);
 
     /// Returns the dispatcher of this node's replica, from which its clients may read streams;
-    /// `null` if it has no replica.
+    /// `null` if it has no replica, or one that is catching up or about to be removed.
     default @Nullable QueueDispatcher localReplica(int group) {
         return null;
     }

@@ -92,7 +92,10 @@ final class RemoteQueueSession
 
     private @Nullable StreamReplicaSession replicaSession() {
         QueueDispatcher replica = manager.localReplica(group);
-        if (replicaSession == null && replica != null) {
+        if (replica == null) {
+            return null;
+        }
+        if (replicaSession == null || replicaSession.isRemoved()) {
             replicaSession = new StreamReplicaSession(replica, executor);
         }
         return replicaSession;
@@ -387,7 +390,7 @@ final class RemoteQueueSession
         notified.clear();
     }
 
-    /// Established consumers wait indefinitely. Pending subscriptions are rejected.
+    /// Rejects pending subscriptions. Established consumers wait for as long as their queue exists.
     @Override
     public void onLeaderTimeout() {
         consumers.forEach(
@@ -395,6 +398,9 @@ final class RemoteQueueSession
                     if (!consumer.isSubscribed() && consumers.remove(number) != null) {
                         Rejected reason = QueueRejections.unreachable(consumer.queue());
                         consumer.onRejected(reason.reason(), reason.message());
+                    } else if (!manager.hasQueue(consumer.queue().id())
+                            && consumers.remove(number) != null) {
+                        consumer.onCancelled(QueueRejections.notFound(consumer.queue()).message());
                     }
                 });
     }

@@ -220,6 +220,10 @@ public final class RemoteSessionManager {
         return true;
     }
 
+    boolean hasQueue(long queue) {
+        return cluster.hasQueue(queue);
+    }
+
     long revision() {
         return cluster.revision();
     }
