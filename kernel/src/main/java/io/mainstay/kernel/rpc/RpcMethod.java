@@ -65,6 +65,14 @@ public record RpcMethod<Q, A>(
         public static final int LOG_NAMESPACE_GROUPS = 90;
         public static final int LOG_NAMESPACE_END = 91;
 
+        public static final int TOPIC_APPEND = 140;
+        public static final int TOPIC_APPEND_CHUNK = 141;
+        public static final int TOPIC_MARKER = 142;
+        public static final int TOPIC_READ = 143;
+        public static final int TOPIC_OFFSET_FOR_TIME = 144;
+        public static final int TOPIC_VERIFY_TRANSACTION = 145;
+        public static final int TOPIC_LIST_GROUPS = 146;
+
         public static final int DIRECTORY_REPORT = 110;
 
         public static final int SERVICE_RESPONSE_CHUNK = 120;

@@ -1,5 +1,7 @@
 package io.mainstay.topics.api;
 
+import io.mainstay.common.NumberedEnum;
+
 import java.util.List;
 
 /// The outcome of appending a record batch.
@@ -34,37 +36,48 @@ public sealed interface AppendOutcome {
     /// The batch may or may not have been stored.
     record Unknown(String message) implements AppendOutcome {}
 
-    enum Reason {
+    enum Reason implements NumberedEnum {
         /// The partition does not exist, or does not exist yet.
-        NO_PARTITION,
+        NO_PARTITION(1),
         /// This node does not lead the partition.
-        NOT_LEADER,
+        NOT_LEADER(2),
         /// The batch's length, magic byte or checksum is invalid, for example after corruption in
         /// transit.
-        CORRUPT,
+        CORRUPT(3),
         /// The batch or one of its records violates a rule of the protocol or of the topic.
-        INVALID,
+        INVALID(4),
         /// The timestamp of a record is outside the topic's bounds.
-        INVALID_TIMESTAMP,
+        INVALID_TIMESTAMP(5),
         /// The batch exceeds the size limit.
-        TOO_LARGE,
+        TOO_LARGE(6),
         /// Earlier batches of the same producer are missing.
-        SEQUENCE_GAP,
+        SEQUENCE_GAP(7),
         /// The partition does not know the producer, and this is not the producer's first batch.
         /// The producer retries, starting with its oldest unacknowledged batch.
-        NOT_FIRST_BATCH,
+        NOT_FIRST_BATCH(8),
         /// The transactional id is unknown, or belongs to another producer id.
-        UNKNOWN_PRODUCER,
+        UNKNOWN_PRODUCER(9),
         /// The batch is not transactional, but its producer has an open transaction in the
         /// partition.
-        OUTSIDE_TRANSACTION,
+        OUTSIDE_TRANSACTION(10),
         /// The producer's previous transaction is still being completed; the producer retries.
-        CONCURRENT_TRANSACTION,
+        CONCURRENT_TRANSACTION(11),
         /// A newer instance of the producer has fenced this one.
-        PRODUCER_FENCED,
+        PRODUCER_FENCED(12),
         /// The producer has no open transaction, or has not added this partition to it.
-        NO_TRANSACTION,
+        NO_TRANSACTION(13),
         /// Too many writes are pending, or the disk is full. A later retry may succeed.
-        BUSY
+        BUSY(14);
+
+        private final int number;
+
+        Reason(int number) {
+            this.number = number;
+        }
+
+        @Override
+        public int number() {
+            return number;
+        }
     }
 }

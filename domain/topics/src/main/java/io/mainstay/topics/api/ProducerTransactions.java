@@ -149,18 +149,29 @@ public interface ProducerTransactions {
 
     record Rejected(Reason reason) implements Outcome {}
 
-    enum Reason {
+    enum Reason implements NumberedEnum {
         /// A newer instance owns the transactional id, or the transaction timed out.
-        FENCED,
+        FENCED(1),
         /// The transactional id is unknown, or belongs to another producer id.
-        UNKNOWN_PRODUCER,
+        UNKNOWN_PRODUCER(2),
         /// The previous transaction is still being completed; retry shortly.
-        BUSY,
+        BUSY(3),
         /// The transaction's state does not allow this request.
-        WRONG_STATE,
+        WRONG_STATE(4),
         /// Another node coordinates the transactional id.
-        NOT_COORDINATOR,
+        NOT_COORDINATOR(5),
         /// The state cannot be read or written now.
-        UNAVAILABLE
+        UNAVAILABLE(6);
+
+        private final int number;
+
+        Reason(int number) {
+            this.number = number;
+        }
+
+        @Override
+        public int number() {
+            return number;
+        }
     }
 }

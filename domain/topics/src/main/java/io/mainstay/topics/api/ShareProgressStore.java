@@ -1,11 +1,9 @@
 package io.mainstay.topics.api;
 
-import org.jspecify.annotations.Nullable;
-
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// Stores the progress of share groups, for their coordinator. Covers every partition with a
-/// replica on this node, whichever node leads it. Thread-safe.
+/// Stores the progress of share groups, for their coordinator. Works at any node. Thread-safe.
 public interface ShareProgressStore {
 
     /// Initializes a group's start offset in a partition, or resets it if the epoch is new.
@@ -17,6 +15,7 @@ public interface ShareProgressStore {
     /// @return whether the deletion is durable
     CompletableFuture<Boolean> delete(ShareGroupPartition key);
 
-    /// Returns `null` if the group does not consume that partition.
-    @Nullable ShareProgress progress(ShareGroupPartition key);
+    /// Reads the progress linearizably; empty if the group does not consume that partition. Fails if
+    /// the partition is unavailable.
+    CompletableFuture<Optional<ShareProgress>> progress(ShareGroupPartition key);
 }

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -48,9 +49,23 @@ public interface TopicStore {
     /// Returns a partition's offsets; `null` if it does not exist or this node is not its leader.
     @Nullable PartitionOffsets leaderOffsets(TopicView topic, int partition);
 
-    /// Like [#leaderOffsets], but also works on a follower. Uses the local replica, which may lag
-    /// briefly.
+    /// Returns the offsets of this node's replica, however far it lags; `null` if it has none.
     @Nullable PartitionOffsets localOffsets(TopicView topic, int partition);
+
+    /// Returns a partition's offsets for stats, at any node. They may be a few seconds old, and are
+    /// the last known ones while the partition is unavailable; `null` if none are known yet.
+    @Nullable PartitionOffsets recentOffsets(TopicView topic, int partition);
+
+    /// Fetches offsets that include every record acknowledged before this call, at any node. The
+    /// result lacks the partitions that do not exist or are unavailable, and has no leader epochs.
+    ///
+    /// @param partitions [ids][TopicView#partitionId], which are also the keys of the result
+    CompletableFuture<Map<Long, PartitionOffsets>> currentOffsets(Collection<Long> partitions);
+
+    /// Completes once [#topics] has every change that any node acknowledged before this call.
+    ///
+    /// @return false if that cannot be confirmed now
+    CompletableFuture<Boolean> awaitCurrentTopics();
 
     /// Calls `done`, on any thread, once the partition's local replica has every record that was
     /// acknowledged before. Also calls it if there is no such replica, or no leader to ask.
@@ -71,8 +86,7 @@ public interface TopicStore {
             boolean minInSync,
             Consumer<AppendOutcome> done);
 
-    /// Like [#append] with `minInSync`, but a follower forwards the batch to the leader. This node
-    /// must have a replica. Only for batches of non-idempotent producers.
+    /// Like [#append] with `minInSync`, but at any node. Only for batches without a producer id.
     void appendOrForward(
             TopicView topic, int partition, ByteBuffer batch, Consumer<AppendOutcome> done);
 
@@ -84,14 +98,21 @@ public interface TopicStore {
     /// Like [#read], but from the local replica, which may lag; see [#localOffsets].
     void readLocal(ReadRequest read, Consumer<ReadOutcome> done);
 
-    /// Finds the first record with that timestamp or a later one, in the local replica; see
-    /// [#localOffsets]. Fails if records cannot be read, or after 30 s.
+    /// Like [#read], but at any node, and possibly from a follower. [ReadOutcome.NotLeader] means
+    /// that the partition is unavailable now.
+    ///
+    /// @param maxWaitMs how long to wait for a record at the offset; capped at 5 s
+    void readOrForward(ReadRequest read, long maxWaitMs, Consumer<ReadOutcome> done);
+
+    /// Finds the first record with that timestamp or a later one, at any node. Fails if the partition
+    /// is unavailable, if records cannot be read, or after 30 s.
     ///
     /// @param timeMs Unix time in milliseconds
     CompletableFuture<Optional<TimedOffset>> offsetForTime(
             TopicView topic, int partition, long timeMs);
 
-    /// Like [#offsetForTime], but finds the first record with the highest timestamp.
+    /// Like [#offsetForTime], but finds the first record with the highest timestamp, on the
+    /// leader.
     CompletableFuture<Optional<TimedOffset>> offsetOfMaxTimestamp(TopicView topic, int partition);
 
     /// Returns the max timestamp of the batch that was just appended at an offset; -1 if it was

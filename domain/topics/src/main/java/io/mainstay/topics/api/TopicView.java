@@ -6,6 +6,7 @@ import io.mainstay.common.QualifiedName;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.IntStream;
 
 /// An immutable snapshot of a topic's metadata.
 ///
@@ -47,6 +48,11 @@ public record TopicView(
     /// @param index starts at 0
     public long partitionId(int index) {
         return (long) number << 32 | index;
+    }
+
+    /// Returns the ids of all partitions, by index.
+    public List<Long> partitionIds() {
+        return IntStream.range(0, partitions()).mapToObj(this::partitionId).toList();
     }
 
     /// Extracts the topic number from a partition id.

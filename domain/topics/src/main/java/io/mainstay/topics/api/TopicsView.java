@@ -71,12 +71,6 @@ public final class TopicsView {
         return byName.values();
     }
 
-    /// Whether the topic with that number was created before this snapshot. If so and it is absent,
-    /// it is permanently deleted. Only for the view of the cluster.
-    public boolean wasCreated(int number) {
-        return number <= created;
-    }
-
     public @Nullable TopicView topic(String name) {
         return byName.get(name);
     }
@@ -88,5 +82,18 @@ public final class TopicsView {
 
     public @Nullable TopicView topic(UUID id) {
         return byId.get(id);
+    }
+
+    /// Looks up the topic that has the partition with that id.
+    public @Nullable TopicView topicOf(long partition) {
+        TopicView topic = topic(TopicView.numberOf(partition));
+        return topic != null && topic.hasPartition(TopicView.indexOf(partition)) ? topic : null;
+    }
+
+    /// Whether the partition's topic is permanently deleted. Any other partition that this snapshot
+    /// lacks may be newer than it. Only for the view of the cluster.
+    public boolean isDeleted(long partition) {
+        int number = TopicView.numberOf(partition);
+        return number <= created && topic(number) == null;
     }
 }

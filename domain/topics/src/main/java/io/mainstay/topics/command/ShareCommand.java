@@ -57,6 +57,10 @@ public record ShareCommand(
     public static void write(
             ShareGroupPartition key, int leaderEpoch, ShareProgress progress, FieldWriter out) {
         out.text(key.group()).number(key.partition()).number(leaderEpoch);
+        writeProgress(out, progress);
+    }
+
+    public static void writeProgress(FieldWriter out, ShareProgress progress) {
         out.number(progress.epoch()).number(progress.start()).number(progress.ranges().size());
         for (Range range : progress.ranges()) {
             out.number(range.first()).number(range.last());
@@ -73,7 +77,10 @@ public record ShareCommand(
     /// Reads the fields after the kind. Also used for snapshots.
     public static ShareCommand read(Kind kind, FieldReader in) {
         ShareGroupPartition key = new ShareGroupPartition(in.text(), in.number());
-        int leaderEpoch = (int) in.number();
+        return new ShareCommand(kind, key, (int) in.number(), readProgress(in));
+    }
+
+    public static ShareProgress readProgress(FieldReader in) {
         int epoch = (int) in.number();
         long start = in.number();
         List<Range> ranges = new ArrayList<>();
@@ -85,7 +92,6 @@ public record ShareCommand(
                             NumberedEnum.of(DeliveryState.class, in.number()),
                             (int) in.number()));
         }
-        return new ShareCommand(
-                kind, key, leaderEpoch, new ShareProgress(epoch, start, List.copyOf(ranges)));
+        return new ShareProgress(epoch, start, List.copyOf(ranges));
     }
 }

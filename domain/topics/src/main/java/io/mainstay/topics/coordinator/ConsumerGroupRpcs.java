@@ -27,6 +27,9 @@ final class ConsumerGroupRpcs {
 
     private static final int INITIAL_BUFFER_BYTES = 512;
 
+    /// Longer than the coordinator waits for the offsets of an unavailable partition.
+    private static final long LOOKUP_TIMEOUT_MS = 10_000;
+
     private ConsumerGroupRpcs() {}
 
     /// @param topic the topic name
@@ -63,14 +66,14 @@ final class ConsumerGroupRpcs {
     static final RpcMethod<String, Details> DESCRIBE =
             new RpcMethod<>(
                     RpcMethod.Numbers.LOG_GROUP,
-                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    LOOKUP_TIMEOUT_MS,
                     codec(FieldWriter::text, FieldReader::text),
                     codec(ConsumerGroupRpcs::write, ConsumerGroupRpcs::readDetails));
 
     static final RpcMethod<ResetRequest, ResetOutcome> RESET =
             new RpcMethod<>(
                     RpcMethod.Numbers.LOG_RESET,
-                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    LOOKUP_TIMEOUT_MS,
                     codec(ConsumerGroupRpcs::write, ConsumerGroupRpcs::readResetRequest),
                     codec(ConsumerGroupRpcs::write, ConsumerGroupRpcs::readResetOutcome));
 

@@ -29,13 +29,25 @@ record GroupOffsetResetter(OffsetRequestHandler offsets, TopicStore topicStore) 
             ResetTarget to,
             boolean dryRun,
             Map<Integer, Long> committed) {
+        return topicStore
+                .currentOffsets(topic.partitionIds())
+                .thenCompose(ranges -> resetWithin(ranges, group, topic, to, dryRun, committed));
+    }
+
+    private CompletableFuture<ResetOutcome> resetWithin(
+            Map<Long, PartitionOffsets> ranges,
+            String group,
+            TopicView topic,
+            ResetTarget to,
+            boolean dryRun,
+            Map<Integer, Long> committed) {
         List<CompletableFuture<OffsetChange>> changes = new ArrayList<>();
         for (int i = 0; i < topic.partitions(); i++) {
             int partition = i;
-            PartitionOffsets range = topicStore.localOffsets(topic, partition);
+            PartitionOffsets range = ranges.get(topic.partitionId(partition));
             if (range == null) {
                 return rejected(
-                        "This node has no replica of partition %d of topic '%s'"
+                        "Partition %d of topic '%s' has no reachable leader; try again"
                                 .formatted(partition, topic.name()));
             }
             changes.add(

@@ -5,6 +5,7 @@ import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
@@ -21,6 +22,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.coordinator.group.GroupCoordinatorService;
+import org.jspecify.annotations.Nullable;
 
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -74,6 +76,22 @@ record LocalConsumerGroupAdmin(
                                         .toList());
     }
 
+    /// Lists the groups of some partitions of `__consumer_offsets`. Fails unless this node
+    /// coordinates them before and after, because Kafka's service skips the others silently.
+    CompletableFuture<List<Group>> listIn(List<Integer> partitions) {
+        return offsets.awaitCoordinating(partitions)
+                .thenCompose(_ -> list())
+                .thenCompose(all -> offsets.awaitCoordinating(partitions).thenApply(_ -> all))
+                .thenApply(
+                        all ->
+                                all.stream()
+                                        .filter(
+                                                group ->
+                                                        partitions.contains(
+                                                                service.partitionFor(group.name())))
+                                        .toList());
+    }
+
     /// Throws if a partition is loading, because the list would be incomplete.
     private static List<ListedGroup> groupsOrThrow(ListGroupsResponseData response) {
         Errors.forCode(response.errorCode()).maybeThrow();
@@ -90,7 +108,8 @@ record LocalConsumerGroupAdmin(
                         groupOffsets(name)
                                 .thenCombine(
                                         shareGroupOffsets(name),
-                                        LocalConsumerGroupAdmin::firstNonEmpty),
+                                        LocalConsumerGroupAdmin::firstNonEmpty)
+                                .thenCompose(this::withEndOffsets),
                         (members, groupOffsets) -> new Details(name, members, groupOffsets));
     }
 
@@ -216,9 +235,11 @@ record LocalConsumerGroupAdmin(
                                 .setTopics(null))
                 .thenApply(
                         group -> {
+                            throwIfRetriable(group.errorCode());
                             List<GroupOffset> groupOffsets = new ArrayList<>();
                             for (var topic : group.topics()) {
                                 for (var partition : topic.partitions()) {
+                                    throwIfRetriable(partition.errorCode());
                                     groupOffsets.add(
                                             groupOffset(
                                                     topic.topicName(),
@@ -232,10 +253,39 @@ record LocalConsumerGroupAdmin(
                         });
     }
 
-    private GroupOffset groupOffset(String topic, int partition, long offset) {
-        TopicView view = topicStore.topics().topic(topic);
-        PartitionOffsets range = view == null ? null : topicStore.localOffsets(view, partition);
-        return new GroupOffset(topic, partition, offset, range == null ? -1 : range.end());
+    /// Other errors mean that there is no such share group or topic.
+    private static void throwIfRetriable(short errorCode) {
+        Errors error = Errors.forCode(errorCode);
+        if (error.exception() instanceof RetriableException retriable
+                && error != Errors.UNKNOWN_TOPIC_OR_PARTITION) {
+            throw retriable;
+        }
+    }
+
+    private static GroupOffset groupOffset(String topic, int partition, long offset) {
+        return new GroupOffset(topic, partition, offset, -1);
+    }
+
+    private CompletableFuture<List<GroupOffset>> withEndOffsets(List<GroupOffset> committed) {
+        return topicStore
+                .currentOffsets(committed.stream().map(this::partitionIdOf).toList())
+                .thenApply(
+                        ranges ->
+                                committed.stream()
+                                        .map(each -> withEnd(each, ranges.get(partitionIdOf(each))))
+                                        .toList());
+    }
+
+    private long partitionIdOf(GroupOffset committed) {
+        TopicView topic = topicStore.topics().topic(committed.topic());
+        return topic == null ? -1 : topic.partitionId(committed.partition());
+    }
+
+    private static GroupOffset withEnd(GroupOffset committed, @Nullable PartitionOffsets range) {
+        return range == null
+                ? committed
+                : new GroupOffset(
+                        committed.topic(), committed.partition(), committed.offset(), range.end());
     }
 
     private List<GroupOffset> groupOffsets(OffsetFetchResponseGroup group) {

@@ -2,15 +2,18 @@ package io.mainstay.topics.coordinator;
 
 import io.mainstay.common.QualifiedName;
 import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.runtime.Result;
 import io.mainstay.topics.api.ProducerTransactions.Done;
 import io.mainstay.topics.api.ProducerTransactions.Outcome;
 import io.mainstay.topics.api.ProducerTransactions.Producer;
 import io.mainstay.topics.api.ProducerTransactions.Rejected;
+import io.mainstay.topics.api.ProducerTransactions.State;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
 import io.mainstay.topics.api.TransactionalWrite;
+import io.mainstay.topics.coordinator.ProducerTransactionRpcs.TransactionScope;
+import io.mainstay.topics.coordinator.ProducerTransactionRpcs.Verification;
 import io.mainstay.topics.coordinator.TransactionGuards.Guard;
-import io.mainstay.topics.view.ProducerTransactionView;
 
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
@@ -30,10 +33,11 @@ import org.apache.kafka.coordinator.group.GroupCoordinatorService;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Commits and fetches the offsets of consumer groups, with the checks that Kafka's coordinator
@@ -63,6 +67,14 @@ record OffsetRequestHandler(
             int partition, Function<GroupCoordinatorPartition, CompletableFuture<T>> step) {
         return CompletableFuture.completedFuture(partitions.get(partition))
                 .thenComposeAsync(step, events);
+    }
+
+    /// Fails unless this node is the current coordinator of all these partitions.
+    CompletableFuture<Void> awaitCoordinating(List<Integer> indexes) {
+        return CompletableFuture.allOf(
+                indexes.stream()
+                        .map(index -> onPartition(index, GroupCoordinatorPartition::awaitCurrent))
+                        .toArray(CompletableFuture[]::new));
     }
 
     CompletableFuture<OffsetDeleteResponseData> delete(
@@ -166,6 +178,7 @@ record OffsetRequestHandler(
         Guard guard = partition.guards().acquire(producer.id(), false);
         return transactions
                 .verify(write, producer, List.of(), List.of(index))
+                .thenApply(Verification::outcome)
                 .thenComposeAsync(
                         outcome ->
                                 partition.guards().release(guard, outcome instanceof Done)
@@ -206,32 +219,39 @@ record OffsetRequestHandler(
     ///
     /// @return whether the marker is durable or no longer needed
     CompletableFuture<Boolean> endTransaction(int index, Producer producer, boolean commit) {
-        return writeMarkerIf(() -> needsMarker(index, producer, commit), index, producer, commit);
+        return writeMarkerIf(
+                found -> found.isPresent() && needsMarker(found.get(), index, producer, commit),
+                index,
+                producer,
+                commit);
     }
 
     /// Aborts a producer's pending offsets unless its transaction includes the partition. Release
     /// 0.2.0 accepted such offsets, and they would block stable fetches forever.
     CompletableFuture<Boolean> abortIfOrphaned(int index, Producer producer) {
-        BooleanSupplier orphaned =
-                () -> {
-                    ProducerTransactionView snapshot = transactions.local(producer.id());
-                    return snapshot == null || !snapshot.groups().contains(index);
-                };
-        return writeMarkerIf(orphaned, index, producer, false);
+        return writeMarkerIf(
+                found -> found.isEmpty() || !found.get().groups().contains(index),
+                index,
+                producer,
+                false);
     }
 
     /// @param needed evaluated on the current state of the producer's transaction
     private CompletableFuture<Boolean> writeMarkerIf(
-            BooleanSupplier needed, int index, Producer producer, boolean commit) {
+            Predicate<Optional<TransactionScope>> needed,
+            int index,
+            Producer producer,
+            boolean commit) {
         return onPartition(
                 index,
                 partition -> {
                     Guard guard = partition.guards().acquire(producer.id(), true);
                     return transactions
-                            .awaitCaughtUp(producer.id())
+                            .find(producer.id())
                             .thenComposeAsync(
-                                    current -> {
-                                        boolean due = current && needed.getAsBoolean();
+                                    found -> {
+                                        boolean current = found instanceof Result.Applied;
+                                        boolean due = found.map(needed::test).orElse(false);
                                         return partition.guards().release(guard, due)
                                                 ? writeMarker(index, producer, commit)
                                                 : CompletableFuture.completedFuture(
@@ -241,13 +261,11 @@ record OffsetRequestHandler(
                 });
     }
 
-    private boolean needsMarker(int index, Producer producer, boolean commit) {
-        ProducerTransactionView snapshot = transactions.local(producer.id());
-        return snapshot != null
-                && snapshot.state().isEnding()
-                && snapshot.producer().equals(producer)
-                && snapshot.isCommit() == commit
-                && snapshot.groups().contains(index);
+    private static boolean needsMarker(
+            TransactionScope transaction, int index, Producer producer, boolean commit) {
+        return transaction.state() == (commit ? State.COMMITTING : State.ABORTING)
+                && transaction.producer().equals(producer)
+                && transaction.groups().contains(index);
     }
 
     private CompletableFuture<Boolean> writeMarker(int index, Producer producer, boolean commit) {

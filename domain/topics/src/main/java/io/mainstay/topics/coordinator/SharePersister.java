@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +46,8 @@ import java.util.concurrent.CompletableFuture;
 /// @param topicStore the topics of the namespace
 record SharePersister(String namespace, ShareProgressStore store, TopicStore topicStore)
         implements Persister, PartitionMetadataClient {
+    private static final CompletableFuture<Optional<ShareProgress>> NO_PROGRESS =
+            CompletableFuture.completedFuture(Optional.empty());
 
     private @Nullable ShareGroupPartition key(String group, Uuid topic, int partition) {
         TopicView view =
@@ -112,18 +115,21 @@ record SharePersister(String namespace, ShareProgressStore store, TopicStore top
     /// offsets without raising the epoch. An explicit offset therefore gets a new epoch.
     private CompletableFuture<Boolean> initialize(
             ShareGroupPartition key, int epoch, long startOffset) {
-        ShareProgress before = store.progress(key);
-        int stored = before == null ? -1 : before.epoch();
+        return store.progress(key)
+                .thenApply(before -> before.map(ShareProgress::epoch).orElse(-1))
+                .thenCompose(stored -> initializeAfter(stored, key, epoch, startOffset))
+                .exceptionally(_ -> false);
+    }
+
+    private CompletableFuture<Boolean> initializeAfter(
+            int stored, ShareGroupPartition key, int epoch, long startOffset) {
         if (startOffset < 0) {
             return store.initialize(key, Math.max(epoch, stored), startOffset);
         }
+        // A concurrent reset may have chosen the same epoch.
         return store.initialize(key, Math.max(epoch, stored + 1), startOffset)
-                .thenApply(
-                        applied -> {
-                            // This replica may have lagged and chosen an epoch that was in use.
-                            ShareProgress after = store.progress(key);
-                            return applied && after != null && after.start() == startOffset;
-                        });
+                .thenCompose(applied -> applied ? store.progress(key) : NO_PROGRESS)
+                .thenApply(after -> after.isPresent() && after.get().start() == startOffset);
     }
 
     @Override
@@ -189,43 +195,46 @@ record SharePersister(String namespace, ShareProgressStore store, TopicStore top
         String group = request.groupTopicPartitionData().groupId();
         ReadShareGroupStateSummaryResponseData response =
                 new ReadShareGroupStateSummaryResponseData();
-        request.groupTopicPartitionData()
-                .topicsData()
-                .forEach(
-                        topic -> {
-                            ReadShareGroupStateSummaryResponseData.ReadStateSummaryResult result =
-                                    new ReadShareGroupStateSummaryResponseData
-                                                    .ReadStateSummaryResult()
-                                            .setTopicId(topic.topicId());
-                            topic.partitions()
-                                    .forEach(
-                                            partitionData ->
-                                                    result.partitions()
-                                                            .add(
-                                                                    summary(
-                                                                            key(
-                                                                                    group,
-                                                                                    topic.topicId(),
-                                                                                    partitionData
-                                                                                            .partition()),
-                                                                            partitionData
-                                                                                    .partition())));
-                            response.results().add(result);
+        List<CompletableFuture<?>> reads = new ArrayList<>();
+        for (var topic : request.groupTopicPartitionData().topicsData()) {
+            var topicResult =
+                    new ReadShareGroupStateSummaryResponseData.ReadStateSummaryResult()
+                            .setTopicId(topic.topicId());
+            response.results().add(topicResult);
+            for (var partition : topic.partitions()) {
+                var result =
+                        new ReadShareGroupStateSummaryResponseData.PartitionResult()
+                                .setPartition(partition.partition());
+                topicResult.partitions().add(result);
+                reads.add(summarize(key(group, topic.topicId(), partition.partition()), result));
+            }
+        }
+        // An error of one partition would be reported as "no offset", so the whole read fails.
+        return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
+                .handle(
+                        (_, failure) -> {
+                            if (failure != null) {
+                                throw Errors.COORDINATOR_NOT_AVAILABLE.exception();
+                            }
+                            return ReadShareGroupStateSummaryResult.from(response);
                         });
-        return CompletableFuture.completedFuture(ReadShareGroupStateSummaryResult.from(response));
     }
 
-    private ReadShareGroupStateSummaryResponseData.PartitionResult summary(
-            @Nullable ShareGroupPartition key, int partition) {
-        ReadShareGroupStateSummaryResponseData.PartitionResult result =
-                new ReadShareGroupStateSummaryResponseData.PartitionResult()
-                        .setPartition(partition);
-        ShareProgress progress = key == null ? null : store.progress(key);
-        return progress == null
-                ? result.setStartOffset(ShareProgress.UNKNOWN)
-                : result.setStateEpoch(progress.epoch())
-                        .setStartOffset(progress.start())
-                        .setDeliveryCompleteCount((int) progress.settledAfterStart());
+    private CompletableFuture<?> summarize(
+            @Nullable ShareGroupPartition key,
+            ReadShareGroupStateSummaryResponseData.PartitionResult result) {
+        result.setStartOffset(ShareProgress.UNKNOWN);
+        return (key == null ? NO_PROGRESS : store.progress(key))
+                .thenAccept(
+                        found ->
+                                found.ifPresent(
+                                        progress ->
+                                                result.setStateEpoch(progress.epoch())
+                                                        .setStartOffset(progress.start())
+                                                        .setDeliveryCompleteCount(
+                                                                (int)
+                                                                        progress
+                                                                                .settledAfterStart())));
     }
 
     @Override
@@ -251,23 +260,35 @@ record SharePersister(String namespace, ShareProgressStore store, TopicStore top
         // Holds no resources.
     }
 
-    /// Reads the local replicas, which may lag.
     @Override
     public Map<TopicPartition, CompletableFuture<OffsetResponse>> listLatestOffsets(
             Set<TopicPartition> partitions) {
         Map<TopicPartition, CompletableFuture<OffsetResponse>> all = new HashMap<>();
+        Map<TopicPartition, Long> ids = new HashMap<>();
         for (TopicPartition partition : partitions) {
             TopicView topic = topicStore.topics().topic(partition.topic());
-            PartitionOffsets offsets =
-                    topic == null ? null : topicStore.localOffsets(topic, partition.partition());
-            all.put(
-                    partition,
-                    CompletableFuture.completedFuture(
-                            offsets == null
-                                    ? new OffsetResponse(-1, Errors.UNKNOWN_TOPIC_OR_PARTITION)
-                                    : new OffsetResponse(offsets.end(), Errors.NONE)));
+            if (topic != null && topic.hasPartition(partition.partition())) {
+                ids.put(partition, topic.partitionId(partition.partition()));
+            } else {
+                all.put(
+                        partition,
+                        CompletableFuture.completedFuture(
+                                new OffsetResponse(-1, Errors.UNKNOWN_TOPIC_OR_PARTITION)));
+            }
         }
+        var offsets = topicStore.currentOffsets(ids.values());
+        ids.forEach(
+                (partition, id) ->
+                        all.put(
+                                partition,
+                                offsets.thenApply(found -> latestOffset(found.get(id)))));
         return all;
+    }
+
+    private static OffsetResponse latestOffset(@Nullable PartitionOffsets offsets) {
+        return offsets == null
+                ? new OffsetResponse(-1, Errors.LEADER_NOT_AVAILABLE)
+                : new OffsetResponse(offsets.end(), Errors.NONE);
     }
 
     @Override

@@ -159,7 +159,8 @@ public final class TransactionCoordinator implements ProducerTransactions, AutoC
     private CompletableFuture<Boolean> finish(String name) {
         ProducerTransactionView state = store.local(name);
         if (state == null || !state.state().isEnding()) {
-            return CompletableFuture.completedFuture(true);
+            // Without a state, the replica may have left this node since the decision.
+            return CompletableFuture.completedFuture(state != null);
         }
         if (!store.isCoordinator(name)) {
             return CompletableFuture.completedFuture(false);

@@ -3,6 +3,8 @@ package io.mainstay.topics.coordinator;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.EncodedCommand;
+import io.mainstay.kernel.runtime.GroupResponses;
+import io.mainstay.kernel.runtime.LeaderCalls;
 import io.mainstay.kernel.runtime.Replica;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.Result;
@@ -13,16 +15,22 @@ import io.mainstay.topics.api.ProducerTransactions.Reason;
 import io.mainstay.topics.api.ProducerTransactions.Rejected;
 import io.mainstay.topics.api.ProducerTransactions.State;
 import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TransactionalWrite;
 import io.mainstay.topics.command.ProducerTransactionCommand;
+import io.mainstay.topics.coordinator.ProducerTransactionRpcs.TransactionScope;
+import io.mainstay.topics.coordinator.ProducerTransactionRpcs.Verification;
+import io.mainstay.topics.coordinator.ProducerTransactionRpcs.VerifyRequest;
 import io.mainstay.topics.state.ProducerTransactionsMachine;
 import io.mainstay.topics.view.ProducerTransactionView;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
@@ -34,6 +42,13 @@ public final class TransactionStateStore {
     private static final int PARTITIONS = ConsumerGroupCoordinator.PARTITIONS;
     private static final Outcome UNAVAILABLE = new Rejected(Reason.UNAVAILABLE);
 
+    private static final Verification UNVERIFIED = new Verification(UNAVAILABLE, 0);
+    private static final int MAX_HINTS = 50_000;
+
+    /// The raft group that last had a producer id. Saves asking all groups.
+    private final Map<Long, Integer> groupHints = new ConcurrentHashMap<>();
+
+    private final LeaderCalls leaders;
     private final TopicStore topicStore;
     private final CoordinatorPartitions coordinatorPartitions;
     private final IntSupplier formatLevel;
@@ -42,6 +57,7 @@ public final class TransactionStateStore {
     /// @param formatLevel the cluster's [FormatLevel]
     public TransactionStateStore(
             ReplicatedService<ProducerTransactionsMachine, Outcome> service,
+            LeaderCalls leaders,
             TopicStore topicStore,
             IntSupplier formatLevel) {
         this.topicStore = topicStore;
@@ -49,6 +65,13 @@ public final class TransactionStateStore {
                 new CoordinatorPartitions(topicStore, TransactionCoordinator.TOPIC, PARTITIONS);
         this.formatLevel = formatLevel;
         this.service = service;
+        this.leaders = leaders;
+        leaders.serve(
+                ProducerTransactionRpcs.VERIFY,
+                (_, request, done) ->
+                        verifyLocally(request)
+                                .thenAccept(
+                                        verified -> done.accept(new Result.Applied<>(verified))));
     }
 
     CoordinatorPartitions coordinatorPartitions() {
@@ -61,10 +84,19 @@ public final class TransactionStateStore {
         return formatLevel.getAsInt() >= FormatLevel.V0_3;
     }
 
+    /// Returns -1 before `__transaction_state` exists.
+    private int raftGroupOf(String name) {
+        return coordinatorPartitions.raftGroupOf(
+                topicStore.topics(), coordinatorPartitions.partitionOf(name));
+    }
+
     private @Nullable Replica<ProducerTransactionsMachine, Outcome> replicaOf(String name) {
-        return service.local(
-                coordinatorPartitions.raftGroupOf(
-                        topicStore.topics(), coordinatorPartitions.partitionOf(name)));
+        return service.serving(raftGroupOf(name));
+    }
+
+    /// Whether [#local] follows the state of a transactional id.
+    public boolean isLocal(String name) {
+        return replicaOf(name) != null;
     }
 
     /// Whether this node is the coordinator of a transactional id.
@@ -81,23 +113,6 @@ public final class TransactionStateStore {
     public @Nullable ProducerTransactionView local(String name) {
         var replica = replicaOf(name);
         return replica == null ? null : replica.machine().producer(name);
-    }
-
-    /// Looks up the local state by producer id.
-    @Nullable ProducerTransactionView local(long producerId) {
-        for (var replica : service.locals()) {
-            ProducerTransactionView view = replica.machine().producer(producerId);
-            if (view != null) {
-                return view;
-            }
-        }
-        return null;
-    }
-
-    /// Whether a producer's transaction includes a partition and is not complete.
-    public boolean hasOpenTransaction(long producerId, long partition) {
-        ProducerTransactionView state = local(producerId);
-        return state != null && state.partitions().contains(partition);
     }
 
     /// Proposes a command of the transaction coordinator. It is never forwarded to a later leader,
@@ -140,27 +155,50 @@ public final class TransactionStateStore {
     /// call. In version 2 of the protocol the write itself adds its partitions.
     ///
     /// @param groups partitions of `__consumer_offsets`
-    /// @return [Done] once the [local replica][#local] shows that moment
-    public CompletableFuture<Outcome> verify(
+    public CompletableFuture<Verification> verify(
             TransactionalWrite write,
             Producer producer,
             List<Long> partitions,
             List<Integer> groups) {
-        String name = write.transactionalId();
-        if (write.addsPartition()) {
-            // Forwarding is safe: the epoch is valid for this transaction only.
-            return write(addPartitionsCommand(name, producer, partitions, groups), false);
+        VerifyRequest request = new VerifyRequest(write, producer, partitions, groups);
+        int raftGroup = raftGroupOf(write.transactionalId());
+        if (raftGroup < 0 || isLocal(write.transactionalId())) {
+            return verifyLocally(request);
         }
+        CompletableFuture<Verification> verified = new CompletableFuture<>();
+        leaders.callIdempotent(
+                raftGroup,
+                ProducerTransactionRpcs.VERIFY,
+                request,
+                result -> verified.complete(result.orElse(UNVERIFIED)));
+        return verified;
+    }
+
+    private CompletableFuture<Verification> verifyLocally(VerifyRequest request) {
+        String name = request.write().transactionalId();
+        Producer producer = request.producer();
         var replica = replicaOf(name);
         if (replica == null) {
-            return CompletableFuture.completedFuture(UNAVAILABLE);
+            return CompletableFuture.completedFuture(UNVERIFIED);
         }
-        return awaitCaughtUp(replica.group())
-                .thenApply(
-                        current ->
-                                current
-                                        ? check(local(name), producer, partitions, groups)
-                                        : UNAVAILABLE);
+        // Forwarding and repeating the write is safe: the epoch is valid for this transaction only.
+        CompletableFuture<Outcome> current =
+                request.write().addsPartition()
+                        ? write(
+                                addPartitionsCommand(
+                                        name, producer, request.partitions(), request.groups()),
+                                false)
+                        : awaitCaughtUp(replica.group())
+                                .thenApply(caughtUp -> caughtUp ? new Done(producer) : UNAVAILABLE);
+        return current.thenApply(
+                outcome -> {
+                    ProducerTransactionView state = replica.machine().producer(name);
+                    return new Verification(
+                            outcome instanceof Done
+                                    ? check(state, producer, request.partitions(), request.groups())
+                                    : outcome,
+                            state == null ? 0 : state.number());
+                });
     }
 
     /// Checks a write against a snapshot of its transaction's state.
@@ -182,27 +220,58 @@ public final class TransactionStateStore {
         return included ? new Done(producer) : new Rejected(Reason.WRONG_STATE);
     }
 
-    /// Waits until the local replica has applied everything committed for a producer before this
-    /// call.
-    ///
-    /// @return false if that cannot be confirmed now
-    public CompletableFuture<Boolean> awaitCaughtUp(long producerId) {
-        List<CompletableFuture<Boolean>> reads = new ArrayList<>();
-        for (var replica : service.locals()) {
-            if (replica.machine().producer(producerId) != null) {
-                return awaitCaughtUp(replica.group());
-            }
+    /// Reads a producer's transaction linearizably. The result is empty only if every raft group with
+    /// transactions has responded that it does not know the id.
+    public CompletableFuture<Result<Optional<TransactionScope>>> find(long producerId) {
+        Integer hint = groupHints.get(producerId);
+        if (hint == null) {
+            return findInAllGroups(producerId);
         }
-        if (!service.hostsAllDataGroups()) {
-            // The producer may be known only to a raft group on other nodes.
-            return CompletableFuture.completedFuture(false);
+        return findIn(List.of(hint), producerId)
+                .thenCompose(
+                        result ->
+                                result.map(Optional::isEmpty).orElse(false)
+                                        ? findInAllGroups(producerId)
+                                        : CompletableFuture.completedFuture(result));
+    }
+
+    private CompletableFuture<Result<Optional<TransactionScope>>> findInAllGroups(long producerId) {
+        TopicView topic = topicStore.topics().topic(TransactionCoordinator.TOPIC);
+        // This node may not know yet that the topic exists.
+        return findIn(topic == null ? service.dataGroups() : topic.raftGroups(), producerId);
+    }
+
+    /// At most one raft group has the id, so a match does not wait for the others.
+    private CompletableFuture<Result<Optional<TransactionScope>>> findIn(
+            List<Integer> raftGroups, long producerId) {
+        CompletableFuture<Result<Optional<TransactionScope>>> found = new CompletableFuture<>();
+        GroupResponses.<List<TransactionScope>>gather(
+                raftGroups,
+                (group, responded) ->
+                        service.read(
+                                group,
+                                ProducerTransactionRpcs.BY_PRODUCER,
+                                producerId,
+                                result -> {
+                                    for (TransactionScope scope : result.orElse(List.of())) {
+                                        rememberGroup(producerId, group);
+                                        found.complete(new Result.Applied<>(Optional.of(scope)));
+                                    }
+                                    responded.accept(result);
+                                }),
+                responses -> found.complete(responses.all().map(_ -> Optional.empty())));
+        return found;
+    }
+
+    private void rememberGroup(long producerId, int raftGroup) {
+        if (groupHints.size() >= MAX_HINTS) {
+            groupHints.clear();
         }
-        service.locals().forEach(replica -> reads.add(awaitCaughtUp(replica.group())));
-        return allTrue(reads);
+        groupHints.put(producerId, raftGroup);
     }
 
     /// A linearizable read barrier: true once the local replica is current, false if it failed.
-    static CompletableFuture<Boolean> awaitCaughtUp(RaftGroup group) {
+    public static CompletableFuture<Boolean> awaitCaughtUp(RaftGroup group) {
         CompletableFuture<Boolean> current = new CompletableFuture<>();
         group.awaitReadable(() -> current.complete(true), failed -> current.complete(false));
         return current;

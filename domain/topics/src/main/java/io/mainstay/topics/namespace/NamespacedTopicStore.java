@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -126,6 +127,22 @@ public final class NamespacedTopicStore implements TopicStore {
     }
 
     @Override
+    public @Nullable PartitionOffsets recentOffsets(TopicView topic, int partition) {
+        return cluster.recentOffsets(topic, partition);
+    }
+
+    @Override
+    public CompletableFuture<Map<Long, PartitionOffsets>> currentOffsets(
+            Collection<Long> partitions) {
+        return cluster.currentOffsets(partitions);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> awaitCurrentTopics() {
+        return cluster.awaitCurrentTopics();
+    }
+
+    @Override
     public @Nullable PartitionOffsets localOffsets(TopicView topic, int partition) {
         return cluster.localOffsets(topic, partition);
     }
@@ -155,6 +172,11 @@ public final class NamespacedTopicStore implements TopicStore {
     @Override
     public void read(ReadRequest read, Consumer<ReadOutcome> done) {
         cluster.read(read, done);
+    }
+
+    @Override
+    public void readOrForward(ReadRequest read, long maxWaitMs, Consumer<ReadOutcome> done) {
+        cluster.readOrForward(read, maxWaitMs, done);
     }
 
     @Override

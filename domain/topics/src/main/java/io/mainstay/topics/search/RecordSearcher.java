@@ -40,7 +40,7 @@ public final class RecordSearcher {
     private int reads;
     private long scannedBytes;
 
-    /// The partition to search, on any node with a replica.
+    /// The partition to search, which may be hosted on other nodes.
     public interface Source {
         void read(long offset, int maxBytes, Consumer<ReadOutcome> done);
 
@@ -113,8 +113,7 @@ public final class RecordSearcher {
                             "Offset out of range: the partition has offsets %d to %d"
                                     .formatted(offsets.start(), offsets.end()));
             case ReadOutcome.NoPartition() -> complete("The partition does not exist");
-            case ReadOutcome.NotLeader() ->
-                    complete("This node is not the leader of the partition");
+            case ReadOutcome.NotLeader() -> complete("The partition has no reachable leader");
             case ReadOutcome.Corrupt(String message) -> complete(message);
         }
     }

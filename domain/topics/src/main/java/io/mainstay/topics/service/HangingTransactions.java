@@ -1,9 +1,11 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.kernel.runtime.Result;
 import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.PartitionProducers;
 import io.mainstay.topics.api.ProducerTransactions.Producer;
 import io.mainstay.topics.api.TopicView;
+import io.mainstay.topics.coordinator.ProducerTransactionRpcs.TransactionScope;
 import io.mainstay.topics.coordinator.TransactionCoordinator;
 import io.mainstay.topics.coordinator.TransactionStateStore;
 
@@ -11,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -38,19 +41,23 @@ record HangingTransactions(
     @Override
     public CompletableFuture<AbortResult> abortHanging(
             TopicView topic, int partition, Producer producer) {
-        // The local replica of the transaction's raft group may lag.
         return transactions
-                .awaitCaughtUp(producer.id())
+                .find(producer.id())
                 .thenCompose(
-                        current ->
-                                current && topicStore.ledGroup(topic, partition) != null
-                                        ? abort(topic.partitionId(partition), producer)
+                        result ->
+                                result
+                                                        instanceof
+                                                        Result.Applied<Optional<TransactionScope>>(
+                                                                var found)
+                                                && topicStore.ledGroup(topic, partition) != null
+                                        ? abort(topic.partitionId(partition), producer, found)
                                         : CompletableFuture.completedFuture(
                                                 AbortResult.NOT_LEADER));
     }
 
-    private CompletableFuture<AbortResult> abort(long id, Producer producer) {
-        if (transactions.hasOpenTransaction(producer.id(), id)) {
+    private CompletableFuture<AbortResult> abort(
+            long id, Producer producer, Optional<TransactionScope> transaction) {
+        if (transaction.isPresent() && transaction.get().partitions().contains(id)) {
             return CompletableFuture.completedFuture(AbortResult.STILL_OPEN);
         }
         ByteBuffer marker = TransactionCoordinator.marker(clock.wallMs(), producer, false);

@@ -1,16 +1,19 @@
 package io.mainstay.topics.service;
 
 import io.mainstay.common.Check;
+import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.kernel.runtime.LeaderCalls;
+import io.mainstay.kernel.runtime.Result;
 import io.mainstay.platform.Platform;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.AppendOutcome.Reason;
 import io.mainstay.topics.api.TopicSetting;
 import io.mainstay.topics.api.TopicStore.Leadership;
 import io.mainstay.topics.api.TopicView;
-import io.mainstay.topics.api.TopicsView;
 import io.mainstay.topics.api.TransactionalWrite;
 import io.mainstay.topics.batch.BatchPolicy;
 import io.mainstay.topics.batch.BatchValidator;
+import io.mainstay.topics.command.BatchHeader;
 import io.mainstay.topics.command.PartitionCommand.TransactionEnd;
 import io.mainstay.topics.command.PartitionCommandCodec;
 import io.mainstay.topics.coordinator.TransactionStateStore;
@@ -24,6 +27,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /// The write path of partitions. Checks `min.insync.replicas`, validates the batch and admits its
 /// producer, and then proposes the batch to the partition's raft group. Also writes transaction
@@ -35,6 +39,8 @@ final class PartitionAppender {
     private final PartitionGroupLookup partitions;
     private final ReplicaTracker replicas;
     private final BatchValidationQueue validation;
+    private final LeaderCalls leaders;
+    private final IntSupplier formatLevel;
     private volatile @Nullable ProducerAppendHandler producers;
 
     PartitionAppender(
@@ -42,7 +48,11 @@ final class PartitionAppender {
             TopicsMachine topics,
             PartitionGroupLookup partitions,
             ReplicaTracker replicas,
-            BatchValidationQueue validation) {
+            BatchValidationQueue validation,
+            LeaderCalls leaders,
+            IntSupplier formatLevel) {
+        this.leaders = leaders;
+        this.formatLevel = formatLevel;
         this.platform = platform;
         this.topics = topics;
         this.partitions = partitions;
@@ -52,7 +62,13 @@ final class PartitionAppender {
 
     /// Must be called before the first [#append].
     void setTransactionStore(TransactionStateStore transactionStore) {
-        producers = new ProducerAppendHandler(transactionStore);
+        producers = new ProducerAppendHandler(transactionStore, platform.clock());
+        leaders.serve(
+                PartitionRpcs.MARKER, (led, marker, done) -> appendMarker(led.id(), marker, done));
+    }
+
+    private ProducerAppendHandler producers() {
+        return Check.present(producers, "The transaction store is not set");
     }
 
     /// See [TopicStore#append].
@@ -63,8 +79,7 @@ final class PartitionAppender {
             @Nullable TransactionalWrite transaction,
             boolean minInSync,
             Consumer<AppendOutcome> done) {
-        Check.present(producers, "The transaction store is not set")
-                .onArrival(topic.partitionId(partition), batch);
+        producers().onArrival(topic.partitionId(partition), batch);
         Consumer<Consumer<AppendOutcome>> write =
                 then ->
                         validate(
@@ -84,70 +99,80 @@ final class PartitionAppender {
         }
     }
 
-    /// See [TopicStore#appendOrForward].
-    void appendOrForward(
-            TopicView topic, int partition, ByteBuffer batch, Consumer<AppendOutcome> done) {
-        PartitionRaftGroup group = partitions.localGroup(topic, partition);
-        Leadership leadership = group == null ? null : group.leadership();
-        if (group == null || leadership == null) {
-            done.accept(notLeaderRejection(topic, partition));
-        } else {
-            appendWithMinInSync(
-                    group,
-                    topic,
-                    partition,
-                    then ->
-                            validate(
-                                    topic,
-                                    partition,
-                                    batch,
-                                    then,
-                                    (valid, stored) ->
-                                            write(
-                                                    group,
-                                                    leadership.epoch(),
-                                                    topic,
-                                                    partition,
-                                                    valid,
-                                                    null,
-                                                    stored)),
-                    done);
-        }
+    /// Appends a batch without a producer id through a local replica, which forwards it if it is not
+    /// the leader.
+    void appendThrough(
+            PartitionRaftGroup group,
+            TopicView topic,
+            int partition,
+            ByteBuffer batch,
+            Consumer<AppendOutcome> done) {
+        int epoch = group.lastLeaderEpoch();
+        appendWithMinInSync(
+                group,
+                topic,
+                partition,
+                then ->
+                        validate(
+                                topic,
+                                partition,
+                                batch,
+                                then,
+                                (valid, stored) ->
+                                        write(group, epoch, topic, partition, valid, null, stored)),
+                done);
     }
 
-    /// See [TopicStoreService#endTransaction].
+    /// See [TopicStoreService#endTransaction]. From format level 5 on, every marker passes through
+    /// the leader's [ProducerAppendHandler].
     CompletableFuture<Boolean> endTransaction(
             long partition, long transaction, boolean commit, ByteBuffer marker) {
-        CompletableFuture<Boolean> done = new CompletableFuture<>();
-        TopicsView now = topics.view();
-        TopicView topic = now.topic(TopicView.numberOf(partition));
+        TopicView topic = topics.view().topicOf(partition);
         if (topic == null) {
-            done.complete(now.wasCreated(TopicView.numberOf(partition)));
-            return done;
+            return CompletableFuture.completedFuture(topics.view().isDeleted(partition));
         }
-        PartitionRaftGroup group = partitions.localGroup(topic, TopicView.indexOf(partition));
+        CompletableFuture<Boolean> stored = new CompletableFuture<>();
+        Consumer<Result<Boolean>> done = result -> stored.complete(result.orElse(false));
+        int group = topic.raftGroups().get(TopicView.indexOf(partition));
+        var request =
+                new PartitionRpcs.MarkerRequest(
+                        partition, transaction, commit, PartitionRpcs.toArray(marker));
+        if (formatLevel.getAsInt() >= FormatLevel.V0_3) {
+            leaders.call(group, PartitionRpcs.MARKER, request, done);
+        } else {
+            appendMarker(group, request, done);
+        }
+        return stored;
+    }
+
+    private void appendMarker(
+            int raftGroup, PartitionRpcs.MarkerRequest request, Consumer<Result<Boolean>> done) {
+        PartitionRaftGroup group = partitions.groups().get(raftGroup);
         Leadership leadership = group == null ? null : group.leadership();
         if (group == null || leadership == null) {
-            done.complete(false);
-            return done;
+            done.accept(LeaderCalls.notLeader(raftGroup));
+            return;
         }
+        ByteBuffer marker = ByteBuffer.wrap(request.marker());
+        producers().onMarker(request.partition(), BatchHeader.read(marker).producerId());
         ByteBuffer command =
                 PartitionCommandCodec.append(
-                        partition,
+                        request.partition(),
                         leadership.epoch(),
-                        commit ? TransactionEnd.COMMIT : TransactionEnd.ABORT,
+                        request.commit() ? TransactionEnd.COMMIT : TransactionEnd.ABORT,
                         marker);
-        // A producer that was fenced meanwhile has no transaction in the partition.
         group.appendMarker(
                 command,
-                transaction,
-                outcome ->
-                        done.complete(
-                                outcome instanceof AppendOutcome.Stored
-                                        || outcome instanceof AppendOutcome.Duplicate
-                                        || (outcome instanceof AppendOutcome.Rejected rejected
-                                                && rejected.reason() == Reason.PRODUCER_FENCED)));
-        return done;
+                request.transaction(),
+                outcome -> done.accept(new Result.Applied<>(endsTransaction(outcome))));
+    }
+
+    /// A producer that was fenced meanwhile has no transaction in the partition.
+    private static boolean endsTransaction(AppendOutcome marker) {
+        return marker instanceof AppendOutcome.Stored
+                || marker instanceof AppendOutcome.Duplicate
+                || (marker instanceof AppendOutcome.Rejected rejected
+                        && rejected.reason() == Reason.PRODUCER_FENCED);
     }
 
     private void appendWithMinInSync(
@@ -166,7 +191,7 @@ final class PartitionAppender {
             ByteBuffer batch,
             @Nullable TransactionalWrite transaction,
             Consumer<AppendOutcome> done) {
-        Check.present(producers, "The transaction store is not set")
+        producers()
                 .append(
                         topic.partitionId(partition),
                         batch,

@@ -21,4 +21,10 @@ record PartitionGroupLookup(Map<Integer, PartitionRaftGroup> groups) {
         PartitionRaftGroup group = localGroup(topic, partition);
         return group == null || !group.isLeader() ? null : group;
     }
+
+    /// Returns `null` unless the local replica [serves requests][PartitionRaftGroup#isServing].
+    @Nullable PartitionRaftGroup servingGroup(TopicView topic, int partition) {
+        PartitionRaftGroup group = localGroup(topic, partition);
+        return group == null || !group.isServing() ? null : group;
+    }
 }

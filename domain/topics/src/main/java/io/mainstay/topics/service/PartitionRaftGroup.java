@@ -7,6 +7,7 @@ import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.runtime.Replica;
+import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.AppendOutcome.Reason;
@@ -35,13 +36,18 @@ final class PartitionRaftGroup implements AutoCloseable {
 
     private static final Duration GUARD_POLL_INTERVAL = Duration.ofSeconds(1);
 
+    private final ServiceRuntime runtime;
     private final RaftGroup group;
     private final PartitionsMachine machine;
     private final CommandBatcher<AppendOutcome> commands;
     private final Replica<PartitionsMachine, AppendOutcome> replica;
     private final MinInSyncGuard inSyncGuard;
 
-    PartitionRaftGroup(Replica<PartitionsMachine, AppendOutcome> replica, Clock clock) {
+    PartitionRaftGroup(
+            Replica<PartitionsMachine, AppendOutcome> replica,
+            ServiceRuntime runtime,
+            Clock clock) {
+        this.runtime = runtime;
         this.replica = replica;
         this.group = replica.group();
         this.machine = replica.machine();
@@ -58,6 +64,11 @@ final class PartitionRaftGroup implements AutoCloseable {
 
     PartitionsMachine machine() {
         return machine;
+    }
+
+    /// Whether this replica is neither catching up after it was added, nor about to be removed.
+    boolean isServing() {
+        return isLeader() || runtime.isServing(group);
     }
 
     boolean isLeader() {
@@ -80,6 +91,13 @@ final class PartitionRaftGroup implements AutoCloseable {
         return isLeader() || isFollower
                 ? new TopicStore.Leadership(status.leader(), status.term(), status.voters())
                 : null;
+    }
+
+    /// Returns the epoch for a batch that is forwarded to the leader. During an election it is 0,
+    /// which keeps the partition's last epoch: a candidate's term may never have a leader.
+    int lastLeaderEpoch() {
+        TopicStore.Leadership leadership = leadership();
+        return leadership == null ? 0 : leadership.epoch();
     }
 
     MinInSyncGuard inSyncGuard() {

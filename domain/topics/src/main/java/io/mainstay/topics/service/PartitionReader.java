@@ -11,6 +11,7 @@ import io.mainstay.topics.api.ReadOutcome.NoPartition;
 import io.mainstay.topics.api.ReadOutcome.OutOfRange;
 import io.mainstay.topics.api.StoredRecords;
 import io.mainstay.topics.api.TopicStore;
+import io.mainstay.topics.api.TopicsView;
 import io.mainstay.topics.rules.BatchRules;
 import io.mainstay.topics.view.BatchLocation;
 import io.mainstay.topics.view.PartitionView;
@@ -22,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// Reads records from partitions: cached records on the calling thread, all others on a worker
 /// thread that may block.
@@ -36,8 +38,11 @@ final class PartitionReader {
     private final List<WorkerPool> workers;
 
     private final ReadFailureLogger failures;
+    private final Supplier<TopicsView> topics;
 
-    PartitionReader(List<WorkerPool> workers, ReadFailureLogger failures) {
+    PartitionReader(
+            List<WorkerPool> workers, ReadFailureLogger failures, Supplier<TopicsView> topics) {
+        this.topics = topics;
         this.workers = workers;
         this.failures = failures;
     }
@@ -64,7 +69,9 @@ final class PartitionReader {
         boolean committedOnly = read.committedOnly();
         PartitionView view = group.machine().partition(read.topic().partitionId(read.partition()));
         if (view == null) {
-            done.accept(new NoPartition());
+            // The leader opens a partition shortly after its topic is created.
+            boolean isDeleted = topics.get().isDeleted(read.topic().partitionId(read.partition()));
+            done.accept(isDeleted ? new NoPartition() : new ReadOutcome.NotLeader());
             return;
         }
         PartitionOffsets offsets = offsetsOf(view, group.leaderEpoch());
@@ -120,6 +127,9 @@ final class PartitionReader {
             try {
                 return diskRead.read(snapshot);
             } catch (IOException | RuntimeException e) {
+                if (!group.isServing()) {
+                    return new ReadOutcome.NotLeader();
+                }
                 PartitionView current = group.machine().partition(view.id());
                 if (current == null) {
                     return new NoPartition();

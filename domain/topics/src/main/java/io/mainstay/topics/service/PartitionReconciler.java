@@ -81,10 +81,7 @@ final class PartitionReconciler {
     /// Reconciles all partitions. Any thread, but not concurrently.
     private void reconcileAll() {
         needsReconcile = false;
-        // Lists the existing partitions first, so that a topic created meanwhile is not mistaken
-        // for a deleted one.
-        Map<Integer, List<Long>> existing = new HashMap<>();
-        groups.forEach((id, group) -> existing.put(id, group.machine().partitions()));
+
         TopicsView view = topics.get();
         Map<Integer, Set<Long>> desired = new HashMap<>();
         for (TopicView topic : view.all()) {
@@ -101,9 +98,8 @@ final class PartitionReconciler {
                             .forEach(
                                     partition ->
                                             submit(group, PartitionCommandCodec.open(partition)));
-                    existing.getOrDefault(id, List.of()).stream()
-                            .filter(partition -> !desiredInGroup.contains(partition))
-                            .filter(partition -> view.wasCreated(TopicView.numberOf(partition)))
+                    group.machine().partitions().stream()
+                            .filter(view::isDeleted)
                             .forEach(partition -> delete(group, partition));
                 });
     }
@@ -124,8 +120,11 @@ final class PartitionReconciler {
     void releaseWaitersWithoutReplica() {
         for (long partition : awaited.keySet()) {
             TopicView topic = topics.get().topic(TopicView.numberOf(partition));
-            if (topic == null
-                    || !groups.containsKey(topic.raftGroups().get(TopicView.indexOf(partition)))) {
+            PartitionRaftGroup group =
+                    topic == null
+                            ? null
+                            : groups.get(topic.raftGroups().get(TopicView.indexOf(partition)));
+            if (group == null || !group.isServing()) {
                 onPartitionChanged(partition);
             }
         }
@@ -137,7 +136,7 @@ final class PartitionReconciler {
         for (int i = 0; i < topic.partitions(); i++) {
             long id = topic.partitionId(i);
             PartitionRaftGroup group = groups.get(topic.raftGroups().get(i));
-            if (group != null && group.machine().partition(id) == null) {
+            if (group != null && group.isServing() && group.machine().partition(id) == null) {
                 CompletableFuture<Void> opened =
                         awaited.computeIfAbsent(id, p -> new CompletableFuture<>());
                 missing.add(opened);

@@ -20,7 +20,13 @@ final class PartitionWatchers {
         }
     }
 
-    AutoCloseable add(Collection<Long> partitions, Runnable onChange) {
+    /// Removes a watch when it is closed.
+    interface Registration extends AutoCloseable {
+        @Override
+        void close();
+    }
+
+    Registration add(Collection<Long> partitions, Runnable onChange) {
         Watch watch = new Watch(onChange);
         List<Long> watched = List.copyOf(partitions);
         for (long partition : watched) {

@@ -1,5 +1,6 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.AppendOutcome.Reason;
 import io.mainstay.topics.api.AppendOutcome.Rejected;
@@ -9,6 +10,7 @@ import io.mainstay.topics.api.ProducerTransactions.Producer;
 import io.mainstay.topics.api.TransactionalWrite;
 import io.mainstay.topics.command.BatchHeader;
 import io.mainstay.topics.command.PartitionCommand.SequenceCheck;
+import io.mainstay.topics.coordinator.ProducerTransactionRpcs.Verification;
 import io.mainstay.topics.coordinator.TransactionStateStore;
 import io.mainstay.topics.view.ProducerTransactionView;
 
@@ -26,9 +28,10 @@ import java.util.function.Consumer;
 /// Admits the batches of idempotent and transactional producers at the partition's leader.
 ///
 /// **Transactions.** The first batch of a transaction in a partition is verified against the
-/// transaction's state, which another node may lead. Later batches wait behind it, in order. The
-/// local state may be stale, so each batch carries its transaction's number, and the partition
-/// rejects it if that transaction has ended.
+/// transaction's state, which other nodes may host. Later batches wait behind it, in order, and
+/// then rely on the local replica of that state or on a [VerificationCache]. Both may be stale, so
+/// each batch carries its transaction's number, and the partition rejects it if that transaction
+/// has ended.
 ///
 /// **First batches.** If a producer's first batch fails and the next one is stored, every retry of
 /// the first is out of order. A partition therefore rejects an unknown producer that does not start
@@ -66,6 +69,7 @@ final class ProducerAppendHandler {
     }
 
     private final TransactionStateStore transactions;
+    private final VerificationCache remotelyVerified;
 
     /// Batches queued behind one that is being verified. Guarded by itself.
     private final Map<Key, Deque<Pending>> waiting = new HashMap<>();
@@ -73,8 +77,14 @@ final class ProducerAppendHandler {
     /// The lowest sequence number seen from each producer that a partition has rejected as unknown.
     private final Map<Key, Integer> rejectedStarts = new ConcurrentHashMap<>();
 
-    ProducerAppendHandler(TransactionStateStore transactions) {
+    ProducerAppendHandler(TransactionStateStore transactions, Clock clock) {
         this.transactions = transactions;
+        this.remotelyVerified = new VerificationCache(clock);
+    }
+
+    /// Called before a marker is appended, so that the producer's next batch is verified.
+    void onMarker(long partition, long producerId) {
+        remotelyVerified.remove(producerId, partition);
     }
 
     /// Records a batch's sequence number before any check can reject it, so that a later batch is
@@ -117,9 +127,8 @@ final class ProducerAppendHandler {
     }
 
     private void admit(Pending pending, TransactionalWrite transaction) {
-        ProducerTransactionView local = transactions.local(transaction.transactionalId());
-        boolean isVerified =
-                local != null && check(local, pending.key) instanceof ProducerTransactions.Done;
+        long number = verifiedNumber(transaction.transactionalId(), pending.key);
+        boolean isVerified = number != VerificationCache.NONE;
         synchronized (waiting) {
             Deque<Pending> earlier = waiting.get(pending.key);
             if (earlier != null) {
@@ -130,15 +139,23 @@ final class ProducerAppendHandler {
                 waiting.put(pending.key, new ArrayDeque<>(List.of(pending.copied())));
             }
         }
-        if (local != null && isVerified) {
-            write(pending, local.number());
+        if (isVerified) {
+            write(pending, number);
         } else {
             verify(pending.key, transaction);
         }
     }
 
-    private static Outcome check(@Nullable ProducerTransactionView state, Key key) {
-        return TransactionStateStore.check(state, key.producer, List.of(key.partition), List.of());
+    private long verifiedNumber(String transactionalId, Key key) {
+        ProducerTransactionView local = transactions.local(transactionalId);
+        if (local == null) {
+            return remotelyVerified.number(transactionalId, key.producer, key.partition);
+        }
+        Outcome outcome =
+                TransactionStateStore.check(local, key.producer, List.of(key.partition), List.of());
+        return outcome instanceof ProducerTransactions.Done
+                ? local.number()
+                : VerificationCache.NONE;
     }
 
     private void verify(Key key, TransactionalWrite transaction) {
@@ -149,15 +166,17 @@ final class ProducerAppendHandler {
     }
 
     /// All waiting batches share the outcome: a batch must not overtake one that failed.
-    private void release(Key key, TransactionalWrite transaction, Outcome verified) {
-        ProducerTransactionView local = transactions.local(transaction.transactionalId());
-        Outcome outcome =
-                verified instanceof ProducerTransactions.Done ? check(local, key) : verified;
+    private void release(Key key, TransactionalWrite transaction, Verification verified) {
+        Outcome outcome = verified.outcome();
+        String name = transaction.transactionalId();
+        if (outcome instanceof ProducerTransactions.Done && !transactions.isLocal(name)) {
+            remotelyVerified.put(name, key.producer, key.partition, verified.number());
+        }
         for (Pending next = poll(key); next != null; next = poll(key)) {
             if (outcome instanceof ProducerTransactions.Rejected rejected) {
                 next.done.accept(rejection(rejected.reason()));
-            } else if (local != null && transaction.equals(next.transaction)) {
-                write(next, local.number());
+            } else if (transaction.equals(next.transaction)) {
+                write(next, verified.number());
             } else {
                 next.done.accept(rejection(ProducerTransactions.Reason.UNAVAILABLE));
             }
@@ -217,6 +236,9 @@ final class ProducerAppendHandler {
                 pending.batch,
                 new Checks(transaction, check),
                 outcome -> {
+                    if (outcome instanceof Rejected) {
+                        remotelyVerified.remove(key.producer.id(), key.partition);
+                    }
                     if (outcome instanceof Rejected(Reason reason, String message, var _)
                             && reason == Reason.NOT_FIRST_BATCH) {
                         if (startsAtZero) {

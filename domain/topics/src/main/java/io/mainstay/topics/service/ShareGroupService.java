@@ -4,6 +4,7 @@ import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.LeaderContext;
 import io.mainstay.kernel.runtime.Replica;
 import io.mainstay.kernel.runtime.ReplicatedService;
+import io.mainstay.kernel.runtime.Result;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.GroupSetting;
@@ -29,9 +30,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -81,7 +84,11 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore 
         service.onReplica(
                 replica -> {
                     replica.machine().listener(watches::notifyChanged);
-                    replica.every(TICK, () -> deleteProgressOfDeletedTopics(replica));
+                    return LeaderContext.NOTHING_TO_CLOSE;
+                });
+        service.onLeader(
+                leader -> {
+                    leader.every(TICK, () -> deleteProgressOfDeletedTopics(leader.replica()));
                     return LeaderContext.NOTHING_TO_CLOSE;
                 });
         runtime.every(TICK, this::tick);
@@ -135,7 +142,28 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore 
     }
 
     @Override
-    public @Nullable ShareProgress progress(ShareGroupPartition key) {
+    public CompletableFuture<Optional<ShareProgress>> progress(ShareGroupPartition key) {
+        int raftGroup = raftGroupOf(key);
+        if (raftGroup == NO_GROUP) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        CompletableFuture<Optional<ShareProgress>> progress = new CompletableFuture<>();
+        service.read(
+                raftGroup,
+                PartitionRpcs.SHARE_PROGRESS,
+                key,
+                result -> {
+                    if (result instanceof Result.Applied<List<ShareProgress>>(var found)) {
+                        progress.complete(found.stream().findFirst());
+                    } else {
+                        progress.completeExceptionally(
+                                new IOException("The partition has no reachable leader"));
+                    }
+                });
+        return progress;
+    }
+
+    private @Nullable ShareProgress localProgress(ShareGroupPartition key) {
         var replica = service.local(raftGroupOf(key));
         return replica == null ? null : replica.machine().progress(key);
     }
@@ -169,7 +197,7 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore 
     private @Nullable LeaderState loadState(
             ShareGroupPartition key, TopicView topic, int partition) {
         PartitionOffsets offsets = topicStore.leaderOffsets(topic, partition);
-        ShareProgress stored = progress(key);
+        ShareProgress stored = localProgress(key);
         if (offsets == null || stored == null) {
             return null;
         }
@@ -372,8 +400,7 @@ final class ShareGroupService implements ShareGroupDelivery, ShareProgressStore 
     private void deleteProgressOfDeletedTopics(Replica<SharesMachine, Boolean> replica) {
         TopicsView topics = topicStore.topics();
         for (ShareGroupPartition key : replica.machine().all().keySet()) {
-            int topic = TopicView.numberOf(key.partition());
-            if (topics.topic(topic) == null && topics.wasCreated(topic)) {
+            if (topics.isDeleted(key.partition())) {
                 write(replica.id(), Kind.DELETE, key, 0, new ShareProgress(0, 0, List.of()));
             }
         }

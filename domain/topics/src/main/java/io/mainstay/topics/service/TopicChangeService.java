@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 
 /// Validates topic changes, and proposes them to `meta` in the newest format that all nodes can
@@ -39,7 +40,7 @@ final class TopicChangeService {
     private final Platform platform;
     private final TopicsMachine topics;
     private final IntSupplier formatLevel;
-    private final PartitionReconciler reconciler;
+    private final Function<TopicView, CompletableFuture<Void>> awaitOpen;
     private final ReplicationStatus replicas;
     private final CommandWriter<TopicChangeOutcome> changes;
 
@@ -48,12 +49,12 @@ final class TopicChangeService {
             RaftGroup meta,
             TopicsMachine topics,
             IntSupplier formatLevel,
-            PartitionReconciler reconciler,
+            Function<TopicView, CompletableFuture<Void>> awaitOpen,
             ReplicationStatus replicas) {
         this.platform = platform;
         this.topics = topics;
         this.formatLevel = formatLevel;
-        this.reconciler = reconciler;
+        this.awaitOpen = awaitOpen;
         this.replicas = replicas;
         this.changes = new CommandWriter<>(meta, MachineId.TOPICS, MAX_PENDING_BYTES);
     }
@@ -142,8 +143,9 @@ final class TopicChangeService {
         return result.thenCompose(
                 outcome ->
                         outcome instanceof TopicChangeOutcome.Done(TopicView topic)
-                                        && !(change instanceof TopicChange.Delete)
-                                ? reconciler.open(topic).thenApply(open -> outcome)
+                                        && (change instanceof TopicChange.Create
+                                                || change instanceof TopicChange.Grow)
+                                ? awaitOpen.apply(topic).thenApply(open -> outcome)
                                 : CompletableFuture.completedFuture(outcome));
     }
 

@@ -7,6 +7,7 @@ import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.ProducerTransactions.Outcome;
+import io.mainstay.topics.coordinator.ProducerTransactionRpcs;
 import io.mainstay.topics.state.ConsumerGroupsMachine;
 import io.mainstay.topics.state.PartitionsMachine;
 import io.mainstay.topics.state.ProducerTransactionsMachine;
@@ -31,6 +32,7 @@ record TopicServices(
                                 MachineId.LOGS,
                                 GroupInfo::isData,
                                 group -> new PartitionsMachine(indexFiles.apply(group)))
+                        .query(PartitionRpcs.OFFSETS)
                         .build(),
                 ReplicatedService.builder(
                                 MachineId.CONSUMERS,
@@ -42,10 +44,12 @@ record TopicServices(
                                 GroupInfo::isData,
                                 _ -> new ProducerTransactionsMachine())
                         .maxPendingBytes(MAX_PENDING_TRANSACTION_BYTES)
+                        .query(ProducerTransactionRpcs.BY_PRODUCER)
                         .build(),
                 ReplicatedService.builder(
                                 MachineId.SHARES, GroupInfo::isData, _ -> new SharesMachine())
                         .replies(RpcMethod.Codec.FLAG)
+                        .query(PartitionRpcs.SHARE_PROGRESS)
                         .build());
     }
 

@@ -22,9 +22,9 @@ record TopicStats(int topics, int partitions, long records, long bytes) {
         return of(topicStore, topicStore::leaderOffsets);
     }
 
-    /// Sums all partitions with a replica on this node.
-    static TopicStats ofLocalReplicas(TopicStore topicStore) {
-        return of(topicStore, topicStore::localOffsets);
+    /// Sums all partitions of the cluster; see [TopicStore#recentOffsets].
+    static TopicStats ofCluster(TopicStore topicStore) {
+        return of(topicStore, topicStore::recentOffsets);
     }
 
     private interface OffsetLookup {

@@ -31,6 +31,7 @@ import io.mainstay.topics.view.PartitionView;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,6 +82,10 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     private final PartitionReconciler reconciler;
     private final List<WorkerPool> workers = new ArrayList<>();
     private final PartitionReader reader;
+    private final ForwardingReader forwardingReader;
+    private final AppendForwarder forwarder;
+    private final PartitionOffsetFetcher offsets;
+    private final RaftGroup meta;
     private final Threads.Handle retention;
     private final CompactionScheduler compaction;
     private final Threads.Handle compactionTask;
@@ -102,11 +107,13 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
         this.platform = platform;
         this.node = hosted.nodeId();
         this.topics = topics;
+        this.meta = hosted.meta();
         this.codecs = new WorkerPool(platform.threads(), "mainstay-codec", CODEC_THREADS);
         // Registered first, so that it runs after the replica has left `groups`.
         partitions.onReplica(_ -> watches::notifyAllPartitions);
         this.groups =
-                partitions.perReplica(replica -> new PartitionRaftGroup(replica, platform.clock()));
+                partitions.perReplica(
+                        replica -> new PartitionRaftGroup(replica, runtime, platform.clock()));
         this.lookup = new PartitionGroupLookup(groups);
         this.appender =
                 new PartitionAppender(
@@ -114,15 +121,40 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
                         topics,
                         lookup,
                         replicas,
-                        new BatchValidationQueue(codecs::submit, MAX_QUEUED_BYTES));
+                        new BatchValidationQueue(codecs::submit, MAX_QUEUED_BYTES),
+                        runtime.leaderCalls(),
+                        formatLevel);
+        this.forwarder =
+                new AppendForwarder(lookup, appender, runtime.leaderCalls(), platform.random());
+        DelayScheduler delays = new DelayScheduler(platform.clock(), runtime);
+        this.offsets = new PartitionOffsetFetcher(partitions, topics::view, delays);
         this.reconciler = new PartitionReconciler(groups, topics::view);
         this.changes =
                 new TopicChangeService(
-                        platform, hosted.meta(), topics, formatLevel, reconciler, replicas);
+                        platform,
+                        hosted.meta(),
+                        topics,
+                        formatLevel,
+                        topic -> offsets.awaitOpen(topic, reconciler.open(topic)),
+                        replicas);
         for (int i = 1; i <= READERS; i++) {
             workers.add(new WorkerPool(platform.threads(), "mainstay-topic-reader-" + i, 1));
         }
-        this.reader = new PartitionReader(workers, new ReadFailureLogger(platform.clock()));
+        this.reader =
+                new PartitionReader(workers, new ReadFailureLogger(platform.clock()), topics::view);
+        this.forwardingReader =
+                new ForwardingReader(
+                        topics::view,
+                        lookup,
+                        reader,
+                        watches,
+                        delays,
+                        runtime.leaderCalls(),
+                        this::submit,
+                        this::timestampSearch);
+        forwardingReader.serve();
+        new ForwardedAppendHandler(topics::view, lookup, appender, platform.clock())
+                .serve(runtime, codecs::submit);
         partitions.onReplica(
                 replica -> {
                     replica.machine().listener(this::onPartitionChanged);
@@ -134,6 +166,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
                     return LeaderContext.NOTHING_TO_CLOSE;
                 });
         runtime.every(TICK, this::tick);
+        runtime.every(ServiceRuntime.TICK, reconciler::reconcileIfNeeded);
         this.retention =
                 platform.threads()
                         .every(
@@ -148,7 +181,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     }
 
     private void tick() {
-        reconciler.reconcileIfNeeded();
+        offsets.tick();
         replicas.poll();
         reconciler.releaseWaitersWithoutReplica();
     }
@@ -156,7 +189,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     /// Subscribes to topic changes.
     ///
     /// @return false if the initial state was not delivered within `timeout`
-    boolean start(RaftGroup meta, Duration timeout) throws InterruptedException {
+    boolean start(Duration timeout) throws InterruptedException {
         List<PartitionRaftGroup> hosted = List.copyOf(groups.values());
         CountDownLatch registered = new CountDownLatch(hosted.size() + 1);
         // Registers on the apply thread, so that no topic change is missed or delivered twice.
@@ -238,6 +271,22 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     }
 
     @Override
+    public @Nullable PartitionOffsets recentOffsets(TopicView topic, int partition) {
+        return offsets.recent(topic, partition);
+    }
+
+    @Override
+    public CompletableFuture<Map<Long, PartitionOffsets>> currentOffsets(
+            Collection<Long> partitions) {
+        return offsets.current(partitions);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> awaitCurrentTopics() {
+        return TransactionStateStore.awaitCaughtUp(meta);
+    }
+
+    @Override
     public @Nullable PartitionOffsets localOffsets(TopicView topic, int partition) {
         PartitionRaftGroup group = lookup.localGroup(topic, partition);
         PartitionView view =
@@ -282,7 +331,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     @Override
     public void appendOrForward(
             TopicView topic, int partition, ByteBuffer batch, Consumer<AppendOutcome> done) {
-        appender.appendOrForward(topic, partition, batch, done);
+        forwarder.append(topic, partition, batch, done);
     }
 
     @Override
@@ -304,20 +353,23 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     }
 
     @Override
+    public void readOrForward(ReadRequest read, long maxWaitMs, Consumer<ReadOutcome> done) {
+        forwardingReader.read(read, maxWaitMs, done);
+    }
+
+    @Override
     public CompletableFuture<Optional<TimedOffset>> offsetForTime(
             TopicView topic, int partition, long timeMs) {
-        PartitionRaftGroup group = lookup.localGroup(topic, partition);
-        return group == null
-                ? CompletableFuture.completedFuture(Optional.empty())
-                : timestampSearch(group, topic.partitionId(partition)).first(timeMs);
+        return forwardingReader.offsetForTime(topic, partition, timeMs);
     }
 
     @Override
     public CompletableFuture<Optional<TimedOffset>> offsetOfMaxTimestamp(
             TopicView topic, int partition) {
-        PartitionRaftGroup group = lookup.localGroup(topic, partition);
+        PartitionRaftGroup group = ledGroup(topic, partition);
         return group == null
-                ? CompletableFuture.completedFuture(Optional.empty())
+                ? CompletableFuture.failedFuture(
+                        new IOException("This node is not the leader of the partition"))
                 : timestampSearch(group, topic.partitionId(partition)).highest();
     }
 
@@ -348,20 +400,36 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
                 new RecordSearcher.Source() {
                     @Override
                     public void read(long offset, int maxBytes, Consumer<ReadOutcome> done) {
-                        readLocal(
+                        readOrForward(
                                 new ReadRequest(topic, search.partition(), offset, maxBytes, false),
+                                0,
                                 done);
                     }
 
                     @Override
                     public CompletableFuture<Long> offsetSince(long timeMs) {
-                        PartitionOffsets offsets = localOffsets(topic, search.partition());
-                        long end = offsets == null ? 0 : offsets.end();
-                        return offsetForTime(topic, search.partition(), timeMs)
-                                .thenApply(found -> found.map(TimedOffset::offset).orElse(end));
+                        return offsetOrEndSince(topic, search.partition(), timeMs);
                     }
                 };
         return new RecordSearcher(source, search, this::submit).start();
+    }
+
+    private CompletableFuture<Long> offsetOrEndSince(TopicView topic, int partition, long timeMs) {
+        long id = topic.partitionId(partition);
+        return currentOffsets(List.of(id))
+                .thenCompose(
+                        all -> {
+                            PartitionOffsets range = all.get(id);
+                            return range == null
+                                    ? CompletableFuture.failedFuture(
+                                            new IOException(
+                                                    "The partition has no reachable leader"))
+                                    : offsetForTime(topic, partition, timeMs)
+                                            .thenApply(
+                                                    found ->
+                                                            found.map(TimedOffset::offset)
+                                                                    .orElse(range.end()));
+                        });
     }
 
     private @Nullable PartitionRaftGroup ledGroupOrReject(

@@ -118,7 +118,7 @@ public final class TopicsDomain implements Domain {
                         brokers::remoteEndpoints,
                         replicas);
         service = topicStore;
-        if (!topicStore.start(hosted.meta(), STARTUP_TIMEOUT)) {
+        if (!topicStore.start(STARTUP_TIMEOUT)) {
             throw new IOException(
                     "Topic partitions were not ready within "
                             + STARTUP_TIMEOUT.toSeconds()
@@ -153,6 +153,7 @@ public final class TopicsDomain implements Domain {
         TransactionStateStore transactionStore =
                 new TransactionStateStore(
                         data.producers(),
+                        runtime.leaderCalls(),
                         topicStore,
                         () -> context.placement().placement().level());
         topicStore.setTransactionStore(transactionStore);
@@ -231,7 +232,7 @@ public final class TopicsDomain implements Domain {
 
     @Override
     public Map<String, Object> overview() {
-        return service == null ? Map.of() : TopicStats.ofLocalReplicas(service).overview();
+        return service == null ? Map.of() : TopicStats.ofCluster(service).overview();
     }
 
     @Override

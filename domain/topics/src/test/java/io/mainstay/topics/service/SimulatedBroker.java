@@ -34,7 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
 
 /// One incarnation of a node with the production group and transaction coordinators, whose threads
 /// are simulation events. Its raft groups occasionally reject the coordinators' writes.
@@ -75,11 +74,10 @@ final class SimulatedBroker {
         Platform real = host.platform();
         Platform platform = new Platform(real.clock(), real.random(), real.disk(), new Tickers());
         RaftGroup meta = host.groups().meta();
-        ServiceRuntime runtime = host.startRuntime(rpc, UnaryOperator.identity());
-        ServiceRuntime faultyRuntime = host.startRuntime(rpc, this::faulty);
+        ServiceRuntime runtime = host.startRuntime(rpc, this::faulty);
         data.partitions().start(runtime);
-        data.consumerGroups().start(faultyRuntime);
-        data.producers().start(faultyRuntime);
+        data.consumerGroups().start(runtime);
+        data.producers().start(runtime);
         BrokerDirectory others = new BrokerDirectory(Optional::empty, host.node());
         topicStore =
                 new TopicStoreService(
@@ -93,12 +91,16 @@ final class SimulatedBroker {
                         new ReplicaTracker(host.groups(), others, null));
         try {
             // Its tasks run as later events, so there is nothing to wait for.
-            topicStore.start(meta, Duration.ZERO);
+            topicStore.start(Duration.ZERO);
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
         TransactionStateStore log =
-                new TransactionStateStore(data.producers(), topicStore, () -> FormatLevel.NEWEST);
+                new TransactionStateStore(
+                        data.producers(),
+                        runtime.leaderCalls(),
+                        topicStore,
+                        () -> FormatLevel.NEWEST);
         topicStore.setTransactionStore(log);
         groups =
                 new ConsumerGroupCoordinators(
@@ -191,8 +193,8 @@ final class SimulatedBroker {
         }
 
         @Override
-        public @Nullable ShareProgress progress(ShareGroupPartition key) {
-            return null;
+        public CompletableFuture<Optional<ShareProgress>> progress(ShareGroupPartition key) {
+            return CompletableFuture.completedFuture(Optional.empty());
         }
     }
 }
