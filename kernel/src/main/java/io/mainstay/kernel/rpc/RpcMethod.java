@@ -62,7 +62,6 @@ public record RpcMethod<Q, A>(
         public static final int SERVICE_LOCATE = 70;
         public static final int SERVICE_CALL = 71;
 
-        public static final int LOG_NAMESPACE_GROUPS = 90;
         public static final int LOG_NAMESPACE_END = 91;
 
         public static final int TOPIC_APPEND = 140;

@@ -18,8 +18,21 @@ public interface ReplicationStatus {
     /// Whether a node is this one or connected to it.
     boolean isReachable(int node);
 
-    /// Returns the ids of the nodes that host a partition, whether or not it has a leader.
+    /// Returns the ids of the nodes that host a partition, whether or not it has a leader. As in
+    /// Kafka, the preferred leader comes first, and a move lists both its sources and its targets.
     List<Integer> replicas(TopicView topic, int partition);
+
+    /// Returns the move of a partition's raft group; `null` if none is in progress.
+    @Nullable Reassignment reassignment(TopicView topic, int partition);
+
+    /// Returns a topic's replication factor. A cluster with fewer nodes keeps fewer replicas.
+    int factor(TopicView topic);
+
+    /// Returns the replication factor that a new topic gets: 1, 3 or 5, and at least the requested
+    /// one and the cluster's minimum. It is 3 until an upgrade is finalized.
+    ///
+    /// @param requested 0 for the default
+    int effectiveFactor(int requested);
 
     /// The replicas that are reachable and have caught up with the leader within [#MAX_LAG_MS],
     /// including the leader. Other nodes learn of a lagging replica about a second after the
@@ -41,4 +54,7 @@ public interface ReplicationStatus {
     /// @param sinceFetchMs time since its last fetch; -1 if it has not fetched from this leader
     /// @param lagMs time since it last had all of the leader's log
     record Replica(int node, boolean voter, long endOffset, long sinceFetchMs, long lagMs) {}
+
+    /// The nodes that gain and lose a replica.
+    record Reassignment(List<Integer> adding, List<Integer> removing) {}
 }

@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -28,8 +27,7 @@ public interface TopicStore {
     /// Returns this node's id. Ids start at 1.
     int nodeId();
 
-    /// Returns a partition's leader and replicas as known to this node; `null` if it has no leader
-    /// or this node has no replica.
+    /// Returns a partition's leader as known to this node; `null` if it has no reachable one.
     @Nullable Leadership leadership(TopicView topic, int partition);
 
     /// Returns the replica assignment and in-sync replicas of partitions.
@@ -142,8 +140,7 @@ public interface TopicStore {
 
     /// @param node the leader's id
     /// @param epoch increases with each new leader
-    /// @param replicas the ids of the nodes that host the partition
-    record Leadership(int node, int epoch, List<Integer> replicas) {}
+    record Leadership(int node, int epoch) {}
 
     /// @param committedOnly whether to stop at the last stable offset (`read_committed`)
     /// @param maxBytes a soft limit: the first batch is returned whatever its size

@@ -5,6 +5,9 @@ import io.mainstay.common.NamespaceName;
 import io.mainstay.common.QualifiedName;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
+import io.mainstay.kernel.runtime.GroupResponses;
+import io.mainstay.kernel.runtime.LeaderCalls;
+import io.mainstay.kernel.runtime.Result;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.coordinator.ConsumerGroupRpcs.EndTransactionRequest;
@@ -12,15 +15,17 @@ import io.mainstay.topics.coordinator.ConsumerGroupRpcs.ResetRequest;
 
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 
 /// A cluster-wide [ConsumerGroupAdmin] that sends each request to the node that coordinates the
 /// group.
@@ -30,6 +35,8 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
 
     private final String namespace;
     private final PeerRpc rpc;
+    private final LeaderCalls leaders;
+    private final BooleanSupplier isFinalized;
     private final LocalConsumerGroupAdmin local;
     private final ToIntFunction<String> coordinator;
     private final Supplier<Set<Integer>> coordinators;
@@ -41,11 +48,15 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
     ClusterConsumerGroupAdmin(
             String namespace,
             PeerRpc rpc,
+            LeaderCalls leaders,
+            BooleanSupplier isFinalized,
             LocalConsumerGroupAdmin local,
             ToIntFunction<String> coordinator,
             Supplier<Set<Integer>> coordinators) {
         this.coordinators = coordinators;
         this.rpc = rpc;
+        this.leaders = leaders;
+        this.isFinalized = isFinalized;
         this.local = local;
         this.coordinator = coordinator;
         this.namespace = namespace;
@@ -54,14 +65,20 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
     /// Serves the requests of other nodes, for all namespaces.
     ///
     /// @param locals returns the groups of a namespace that this node coordinates
-    static void serve(PeerRpc rpc, Function<String, LocalConsumerGroupAdmin> locals) {
+    static void serve(
+            PeerRpc rpc, LeaderCalls leaders, Function<String, LocalConsumerGroupAdmin> locals) {
         // A failed read sends no response, so the caller times out instead of seeing no groups.
         rpc.serve(
                 ConsumerGroupRpcs.LIST,
                 (_, _, done) -> locals.apply(NamespaceName.DEFAULT).list().thenAccept(done));
-        rpc.serve(
-                ConsumerGroupRpcs.LIST_IN_NAMESPACE,
-                (_, namespace, done) -> locals.apply(namespace).list().thenAccept(done));
+        leaders.serve(
+                ConsumerGroupRpcs.LIST_IN_PARTITIONS,
+                (led, request, done) ->
+                        locals.apply(request.namespace())
+                                .listIn(request.partitions())
+                                .<Result<List<Group>>>thenApply(Result.Applied::new)
+                                .exceptionally(_ -> LeaderCalls.notLeader(led.id()))
+                                .thenAccept(done));
         rpc.serve(
                 ConsumerGroupRpcs.DESCRIBE,
                 (_, group, done) ->
@@ -133,26 +150,65 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
         if (rpc.transport().others().isEmpty()) {
             return local.list();
         }
-        return namespace.equals(NamespaceName.DEFAULT)
-                ? listOnAllNodes(ConsumerGroupRpcs.LIST, true)
-                : listOnAllNodes(ConsumerGroupRpcs.LIST_IN_NAMESPACE, namespace);
+        if (namespace.equals(NamespaceName.DEFAULT) && !isFinalized.getAsBoolean()) {
+            return listOnAllNodes();
+        }
+        return local.topicStore()
+                .awaitCurrentTopics()
+                .thenCompose(
+                        current ->
+                                current
+                                        ? listAtLeaders()
+                                        : CompletableFuture.failedFuture(unavailable()));
     }
 
-    private <Q> CompletableFuture<List<Group>> listOnAllNodes(
-            RpcMethod<Q, List<Group>> method, Q request) {
+    /// Lists each partition exactly once, even while its coordinator changes.
+    private CompletableFuture<List<Group>> listAtLeaders() {
+        TopicView topic = local.topicStore().topics().topic(ConsumerGroupCoordinator.TOPIC);
+        List<Integer> raftGroups = topic == null ? List.of() : topic.raftGroups();
+        CompletableFuture<GroupResponses<List<Group>>> gathered = new CompletableFuture<>();
+        GroupResponses.<List<Group>>gather(
+                raftGroups,
+                (raftGroup, done) -> {
+                    List<Integer> partitions =
+                            IntStream.range(0, raftGroups.size())
+                                    .filter(i -> raftGroups.get(i).equals(raftGroup))
+                                    .boxed()
+                                    .toList();
+                    leaders.callIdempotent(
+                            raftGroup,
+                            ConsumerGroupRpcs.LIST_IN_PARTITIONS,
+                            new ConsumerGroupRpcs.ListRequest(namespace, partitions),
+                            done);
+                },
+                gathered::complete);
+        return gathered.thenApply(
+                responses -> {
+                    if (!responses.isComplete()) {
+                        throw unavailable();
+                    }
+                    return sorted(responses.byGroup().values());
+                });
+    }
+
+    private static List<Group> sorted(Collection<List<Group>> lists) {
+        return lists.stream()
+                .flatMap(List::stream)
+                .sorted(Comparator.comparing(Group::name))
+                .toList();
+    }
+
+    private CompletableFuture<List<Group>> listOnAllNodes() {
         CompletableFuture<List<Group>> all = new CompletableFuture<>();
         rpc.callAll(
-                method,
-                request,
+                ConsumerGroupRpcs.LIST,
+                true,
                 responses -> {
                     if (!responses.byNode().keySet().containsAll(coordinators.get())) {
                         all.completeExceptionally(unavailable());
                         return;
                     }
-                    List<Group> found = new ArrayList<>();
-                    responses.byNode().values().forEach(found::addAll);
-                    found.sort(Comparator.comparing(Group::name));
-                    all.complete(found);
+                    all.complete(sorted(responses.byNode().values()));
                 });
         return all;
     }

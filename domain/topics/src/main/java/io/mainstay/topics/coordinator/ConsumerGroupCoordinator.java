@@ -3,6 +3,7 @@ package io.mainstay.topics.coordinator;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.runtime.LeaderCalls;
 import io.mainstay.kernel.runtime.LeaderContext;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.platform.Platform;
@@ -83,7 +84,9 @@ public final class ConsumerGroupCoordinator {
 
     /// The replicated state that the coordinator uses.
     public record Storage(
-            RaftGroup meta, ReplicatedService<ConsumerGroupsMachine, Boolean> tables) {}
+            RaftGroup meta,
+            ReplicatedService<ConsumerGroupsMachine, Boolean> tables,
+            LeaderCalls leaders) {}
 
     /// The coordinator's threads. Each runs its tasks in order, one at a time.
     ///
@@ -99,6 +102,7 @@ public final class ConsumerGroupCoordinator {
             Platform platform,
             Executors executors,
             RaftGroup meta,
+            LeaderCalls leaders,
             Map<Integer, LeaderContext<ConsumerGroupsMachine, Boolean>> ledGroups,
             TransactionStateStore transactions,
             ShareProgressStore shares,
@@ -165,6 +169,8 @@ public final class ConsumerGroupCoordinator {
                         : new ClusterConsumerGroupAdmin(
                                 namespace,
                                 rpc,
+                                shared.leaders,
+                                transactions::supportsNumberedTransactions,
                                 localAdmin(),
                                 this::coordinator,
                                 coordinatorPartitions::leaders);

@@ -64,13 +64,15 @@ public final class ConsumerGroupCoordinators implements AutoCloseable {
                         platform,
                         executors,
                         storage.meta(),
+                        storage.leaders(),
                         new ConcurrentHashMap<>(),
                         transactions,
                         shares,
                         ticker::wakeUp,
                         rpc);
         if (rpc != null) {
-            ClusterConsumerGroupAdmin.serve(rpc, namespace -> in(namespace).localAdmin());
+            ClusterConsumerGroupAdmin.serve(
+                    rpc, storage.leaders(), namespace -> in(namespace).localAdmin());
             rpc.serve(
                     ConsumerGroupRpcs.END_TRANSACTION,
                     (_, end, done) ->

@@ -12,9 +12,9 @@ import io.mainstay.topics.api.ConsumerGroupAdmin.OffsetChange;
 import io.mainstay.topics.api.ConsumerGroupAdmin.ResetOutcome;
 import io.mainstay.topics.api.ConsumerGroupAdmin.ResetTarget;
 import io.mainstay.topics.api.ProducerTransactions.Producer;
+import io.mainstay.topics.command.FieldLists;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -38,6 +38,9 @@ final class ConsumerGroupRpcs {
     /// @param partition the index in `__consumer_offsets`
     record EndTransactionRequest(int partition, Producer producer, boolean commit) {}
 
+    /// @param partitions indexes in `__consumer_offsets`
+    record ListRequest(String namespace, List<Integer> partitions) {}
+
     record NamespaceEndRequest(String namespace, EndTransactionRequest end) {}
 
     static final RpcMethod<Boolean, List<Group>> LIST =
@@ -54,13 +57,22 @@ final class ConsumerGroupRpcs {
                                                         .text(item.state())
                                                         .text(item.protocol()));
                             },
-                            in -> readList(in, () -> new Group(in.text(), in.text(), in.text()))));
+                            in ->
+                                    FieldLists.read(
+                                            in, _ -> new Group(in.text(), in.text(), in.text()))));
 
-    static final RpcMethod<String, List<Group>> LIST_IN_NAMESPACE =
+    /// Runs at the leader of the partitions' raft group. Replaces [#LIST] from format level 5 on.
+    static final RpcMethod<ListRequest, List<Group>> LIST_IN_PARTITIONS =
             new RpcMethod<>(
-                    RpcMethod.Numbers.LOG_NAMESPACE_GROUPS,
+                    RpcMethod.Numbers.TOPIC_LIST_GROUPS,
                     RpcMethod.DEFAULT_TIMEOUT_MS,
-                    codec(FieldWriter::text, FieldReader::text),
+                    codec(
+                            (out, list) ->
+                                    FieldLists.write(
+                                            out.text(list.namespace),
+                                            list.partitions,
+                                            (_, index) -> out.number(index)),
+                            in -> new ListRequest(in.text(), FieldLists.readInts(in))),
                     LIST.responseCodec());
 
     static final RpcMethod<String, Details> DESCRIBE =
@@ -128,14 +140,6 @@ final class ConsumerGroupRpcs {
                 (int) in.number(), new Producer(in.number(), (short) in.number()), in.flag());
     }
 
-    private static <T> List<T> readList(FieldReader in, java.util.function.Supplier<T> item) {
-        List<T> all = new ArrayList<>();
-        for (int left = in.count(1); left > 0; left--) {
-            all.add(item.get());
-        }
-        return all;
-    }
-
     private static void write(FieldWriter out, Details details) {
         out.text(details.name()).number(details.members().size());
         details.members()
@@ -152,10 +156,10 @@ final class ConsumerGroupRpcs {
     private static Details readDetails(FieldReader in) {
         return new Details(
                 in.text(),
-                readList(in, () -> new Member(in.text(), in.text(), in.text())),
-                readList(
+                FieldLists.read(in, _ -> new Member(in.text(), in.text(), in.text())),
+                FieldLists.read(
                         in,
-                        () ->
+                        _ ->
                                 new GroupOffset(
                                         in.text(), (int) in.number(), in.number(), in.number())));
     }
@@ -202,11 +206,9 @@ final class ConsumerGroupRpcs {
     private static ResetOutcome readResetOutcome(FieldReader in) {
         return in.flag()
                 ? new ResetOutcome.Done(
-                        readList(
+                        FieldLists.read(
                                 in,
-                                () ->
-                                        new OffsetChange(
-                                                (int) in.number(), in.number(), in.number())))
+                                _ -> new OffsetChange((int) in.number(), in.number(), in.number())))
                 : new ResetOutcome.Rejected(in.text());
     }
 

@@ -131,6 +131,10 @@ final class PartitionAppender {
         if (topic == null) {
             return CompletableFuture.completedFuture(topics.view().isDeleted(partition));
         }
+        if (replicas.isLost(topic, TopicView.indexOf(partition))) {
+            // Waiting would block the transaction in its other partitions forever.
+            return CompletableFuture.completedFuture(true);
+        }
         CompletableFuture<Boolean> stored = new CompletableFuture<>();
         Consumer<Result<Boolean>> done = result -> stored.complete(result.orElse(false));
         int group = topic.raftGroups().get(TopicView.indexOf(partition));

@@ -89,7 +89,7 @@ final class PartitionRaftGroup implements AutoCloseable {
                         || status.role() == RaftGroup.Role.OBSERVER;
         // A newly elected leader serves no requests until it has applied the whole log.
         return isLeader() || isFollower
-                ? new TopicStore.Leadership(status.leader(), status.term(), status.voters())
+                ? new TopicStore.Leadership(status.leader(), status.term())
                 : null;
     }
 

@@ -4,15 +4,21 @@ import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroup.GroupStatus;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.ReplicaProgress;
+import io.mainstay.kernel.placement.DataGroup;
+import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.kernel.placement.GroupDirectory;
+import io.mainstay.kernel.placement.GroupState;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.runtime.Replica;
 import io.mainstay.topics.api.ReplicationStatus;
+import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,12 +27,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 
-/// Tracks the in-sync replicas of the raft groups that host partitions, and of `meta`.
+/// Tracks the leaders, replicas and in-sync replicas of the raft groups that host partitions, and
+/// of `meta`.
 ///
-/// Only a leader knows its followers' progress, so [#poll] requests a report from the leaders of
-/// the other groups. Without a report (a new leader, or one of release 0.2.0) every reachable
-/// replica counts as in sync. Thread-safe.
+/// From format level 5 on, the [GroupDirectory] knows them for all groups. Below it, [#poll]
+/// requests a report from the leaders. Without a report (a new leader, or one of release 0.2.0)
+/// every reachable local voter counts as in sync. Thread-safe.
 final class ReplicaTracker implements ReplicationStatus {
 
     /// Returns the groups that the node leads, by group id.
@@ -41,12 +49,21 @@ final class ReplicaTracker implements ReplicationStatus {
     private final RaftGroup meta;
     private final RaftGroups hosted;
     private final BrokerDirectory brokers;
+    private final GroupDirectory directory;
+    private final Supplier<DataGroups> placement;
     private final @Nullable PeerRpc rpc;
 
     /// The latest report of each node.
     private final Map<Integer, Map<Integer, Quorum>> reports = new ConcurrentHashMap<>();
 
-    ReplicaTracker(RaftGroups hosted, BrokerDirectory brokers, @Nullable PeerRpc rpc) {
+    ReplicaTracker(
+            RaftGroups hosted,
+            BrokerDirectory brokers,
+            GroupDirectory directory,
+            Supplier<DataGroups> placement,
+            @Nullable PeerRpc rpc) {
+        this.directory = directory;
+        this.placement = placement;
         this.self = hosted.nodeId();
         this.meta = hosted.meta();
         this.brokers = brokers;
@@ -69,7 +86,7 @@ final class ReplicaTracker implements ReplicationStatus {
 
     /// Requests a report from each other node that leads one of the groups.
     void poll() {
-        if (rpc == null) {
+        if (rpc == null || directory.isShared()) {
             return;
         }
         Set<Integer> leaders = new TreeSet<>();
@@ -93,9 +110,18 @@ final class ReplicaTracker implements ReplicationStatus {
     }
 
     private Quorum ledQuorum(RaftGroup group, GroupStatus status) {
+        return new Quorum(
+                self,
+                status.term(),
+                status.highWatermark(),
+                replicasOf(self, status.endOffset(), group.followers()));
+    }
+
+    private static List<Replica> replicasOf(
+            int leader, long endOffset, List<ReplicaProgress> followers) {
         List<Replica> replicas = new ArrayList<>();
-        replicas.add(new Replica(self, true, status.endOffset(), 0, 0));
-        for (ReplicaProgress follower : group.followers()) {
+        replicas.add(new Replica(leader, true, endOffset, 0, 0));
+        for (ReplicaProgress follower : followers) {
             replicas.add(
                     new Replica(
                             follower.node(),
@@ -104,7 +130,7 @@ final class ReplicaTracker implements ReplicationStatus {
                             follower.sinceFetchMs(),
                             follower.lagMs()));
         }
-        return new Quorum(self, status.term(), status.highWatermark(), replicas);
+        return replicas;
     }
 
     private @Nullable Quorum quorum(RaftGroup group, GroupStatus status) {
@@ -131,14 +157,79 @@ final class ReplicaTracker implements ReplicationStatus {
                 : null;
     }
 
+    private @Nullable GroupState stateOf(TopicView topic, int partition) {
+        return topic.hasPartition(partition)
+                ? directory.group(topic.raftGroups().get(partition))
+                : null;
+    }
+
+    private @Nullable DataGroup intentOf(TopicView topic, int partition) {
+        return topic.hasPartition(partition)
+                ? placement.get().find(topic.raftGroups().get(partition))
+                : null;
+    }
+
+    /// Returns the leader if it is another node, and reachable.
+    TopicStore.@Nullable Leadership remoteLeader(TopicView topic, int partition) {
+        GroupState state = stateOf(topic, partition);
+        return state == null || state.leader() < 0 || state.leader() == self
+                ? null
+                : new TopicStore.Leadership(state.leader(), state.term());
+    }
+
     @Override
     public List<Integer> replicas(TopicView topic, int partition) {
-        RaftGroup group = groupOf(topic, partition);
-        return group == null ? List.of() : group.status().voters();
+        GroupState state = stateOf(topic, partition);
+        DataGroup intent = intentOf(topic, partition);
+        Set<Integer> nodes = new TreeSet<>(state == null ? List.of() : state.voters());
+        if (intent == null) {
+            return List.copyOf(nodes);
+        }
+        nodes.addAll(intent.replicas());
+        nodes.addAll(intent.outgoing());
+        return nodes.stream()
+                .sorted(Comparator.comparing(node -> node != intent.leader()))
+                .toList();
+    }
+
+    @Override
+    public @Nullable Reassignment reassignment(TopicView topic, int partition) {
+        DataGroup intent = intentOf(topic, partition);
+        if (intent == null || !intent.moving()) {
+            return null;
+        }
+        GroupState state = stateOf(topic, partition);
+        List<Integer> voters = state == null ? intent.hosts() : state.voters();
+        return new Reassignment(
+                intent.replicas().stream().filter(node -> !voters.contains(node)).toList(),
+                intent.outgoing());
+    }
+
+    @Override
+    public int factor(TopicView topic) {
+        DataGroup intent = intentOf(topic, 0);
+        return intent == null ? DataGroups.DEFAULT_FACTOR : intent.factor();
+    }
+
+    @Override
+    public int effectiveFactor(int requested) {
+        return directory.isShared()
+                ? placement.get().effectiveFactor(requested)
+                : DataGroups.DEFAULT_FACTOR;
+    }
+
+    /// Whether every replica of the partition was removed from the cluster, with its records.
+    boolean isLost(TopicView topic, int partition) {
+        DataGroup intent = intentOf(topic, partition);
+        return intent != null && intent.state() == DataGroup.State.LOST;
     }
 
     @Override
     public List<Integer> inSyncReplicas(TopicView topic, int partition) {
+        if (directory.isShared()) {
+            GroupState state = stateOf(topic, partition);
+            return state == null ? List.of() : state.inSync();
+        }
         RaftGroup group = groupOf(topic, partition);
         if (group == null) {
             return List.of();
@@ -164,6 +255,19 @@ final class ReplicaTracker implements ReplicationStatus {
 
     @Override
     public @Nullable Quorum metadataQuorum() {
-        return quorum(meta, meta.status());
+        if (!directory.isShared()) {
+            return quorum(meta, meta.status());
+        }
+        GroupState state = directory.group(meta.id());
+        if (state == null
+                || state.leader() < 0
+                || state.followers().size() < state.voters().size() - 1) {
+            return null;
+        }
+        return new Quorum(
+                state.leader(),
+                state.term(),
+                state.highWatermark(),
+                replicasOf(state.leader(), state.endOffset(), state.followers()));
     }
 }

@@ -309,7 +309,8 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     @Override
     public @Nullable Leadership leadership(TopicView topic, int partition) {
         PartitionRaftGroup group = lookup.localGroup(topic, partition);
-        return group == null ? null : group.leadership();
+        int epoch = group == null ? -1 : group.leaderEpoch();
+        return epoch < 0 ? replicas.remoteLeader(topic, partition) : new Leadership(node, epoch);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
@@ -105,7 +106,11 @@ public final class TopicsDomain implements Domain {
                         () -> context.services().find(ClusterManager.class), hosted.nodeId());
         ReplicaTracker replicas =
                 new ReplicaTracker(
-                        hosted, brokers, context.services().find(PeerRpc.class).orElse(null));
+                        hosted,
+                        brokers,
+                        context.services().get(GroupDirectory.class),
+                        context.dataGroups()::view,
+                        context.services().find(PeerRpc.class).orElse(null));
         replicas.serve();
         TopicStoreService topicStore =
                 new TopicStoreService(
@@ -163,7 +168,8 @@ public final class TopicsDomain implements Domain {
                         new ConsumerGroupCoordinator.Executors(
                                 newThread("mainstay-consumer-groups"),
                                 newThread("mainstay-group-loader")),
-                        new ConsumerGroupCoordinator.Storage(hosted.meta(), data.consumerGroups()),
+                        new ConsumerGroupCoordinator.Storage(
+                                hosted.meta(), data.consumerGroups(), runtime.leaderCalls()),
                         stores,
                         transactionStore,
                         shareService,

@@ -10,6 +10,8 @@ import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.SimHost;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.Replica;
 import io.mainstay.kernel.runtime.ReplicatedService;
@@ -41,6 +43,7 @@ final class SimulatedBroker {
 
     static final long MS = 1_000_000;
     private static final int DATA_GROUPS = 3;
+    private static final DataGroups PLACEMENT = DataGroups.initial(DATA_GROUPS);
 
     final SimHost host;
     final TopicsMachine topics = new TopicsMachine(() -> new SlotMap(DATA_GROUPS));
@@ -78,6 +81,10 @@ final class SimulatedBroker {
         data.partitions().start(runtime);
         data.consumerGroups().start(runtime);
         data.producers().start(runtime);
+        GroupDirectory directory =
+                new GroupDirectory(rpc, real.clock(), real.disk(), _ -> true, () -> true);
+        host.groups().addReplicaListener(directory);
+        host.every(100 * MS, directory::tick);
         BrokerDirectory others = new BrokerDirectory(Optional::empty, host.node());
         topicStore =
                 new TopicStoreService(
@@ -88,7 +95,8 @@ final class SimulatedBroker {
                         () -> FormatLevel.NEWEST,
                         data.partitions(),
                         others::remoteEndpoints,
-                        new ReplicaTracker(host.groups(), others, null));
+                        new ReplicaTracker(
+                                host.groups(), others, directory, () -> PLACEMENT, null));
         try {
             // Its tasks run as later events, so there is nothing to wait for.
             topicStore.start(Duration.ZERO);
@@ -108,7 +116,9 @@ final class SimulatedBroker {
                         new ConsumerGroupCoordinator.Executors(
                                 host.eventLoop(300_000), host.eventLoop(20_000_000)),
                         new ConsumerGroupCoordinator.Storage(
-                                readsWithoutBarrier ? faulty(meta) : meta, data.consumerGroups()),
+                                readsWithoutBarrier ? faulty(meta) : meta,
+                                data.consumerGroups(),
+                                runtime.leaderCalls()),
                         _ -> topicStore,
                         log,
                         new NoShares(),

@@ -2,6 +2,7 @@ package io.mainstay.head.kafka;
 
 import io.mainstay.platform.Disk;
 import io.mainstay.topics.api.PartitionOffsets;
+import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.topics.api.TopicStore;
 import io.mainstay.topics.api.TopicView;
 
@@ -24,7 +25,10 @@ import org.apache.kafka.common.message.ElectLeadersRequestData.TopicPartitions;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.ElectLeadersResponseData.PartitionResult;
 import org.apache.kafka.common.message.ElectLeadersResponseData.ReplicaElectionResult;
+import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
+import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingPartitionReassignment;
+import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingTopicReassignment;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +36,7 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /// Handles DescribeLogDirs, ElectLeaders and partition reassignments. The cluster places replicas
 /// and elects leaders automatically, so requested changes are rejected with an explanation.
@@ -111,10 +116,47 @@ record PartitionPlacementCalls(TopicStore logs, Disk disk) {
                                 "Partition already has a leader; use 'mainstay cluster rebalance' to move leaders");
     }
 
-    /// Always reports no reassignments: topic replicas move together with those of all queues, not
-    /// per partition.
+    /// Reports the partitions whose raft groups the cluster is moving.
     void listReassignments(KafkaCall call) {
-        call.respond(new ListPartitionReassignmentsResponseData());
+        var requested = call.data(ListPartitionReassignmentsRequestData.class).topics();
+        ListPartitionReassignmentsResponseData response =
+                new ListPartitionReassignmentsResponseData();
+        if (requested == null) {
+            for (TopicView topic : logs.topics().all()) {
+                addReassignments(
+                        topic, IntStream.range(0, topic.partitions()).boxed().toList(), response);
+            }
+        } else {
+            for (var each : requested) {
+                TopicView topic = logs.topics().topic(each.name());
+                if (topic != null) {
+                    addReassignments(topic, each.partitionIndexes(), response);
+                }
+            }
+        }
+        call.respond(response);
+    }
+
+    private void addReassignments(
+            TopicView topic,
+            List<Integer> partitions,
+            ListPartitionReassignmentsResponseData response) {
+        OngoingTopicReassignment ongoing = new OngoingTopicReassignment().setName(topic.name());
+        for (int partition : partitions) {
+            ReplicationStatus.Reassignment move = logs.replication().reassignment(topic, partition);
+            if (move != null) {
+                ongoing.partitions()
+                        .add(
+                                new OngoingPartitionReassignment()
+                                        .setPartitionIndex(partition)
+                                        .setReplicas(logs.replication().replicas(topic, partition))
+                                        .setAddingReplicas(move.adding())
+                                        .setRemovingReplicas(move.removing()));
+            }
+        }
+        if (!ongoing.partitions().isEmpty()) {
+            response.topics().add(ongoing);
+        }
     }
 
     void alterReassignments(KafkaCall call) {
@@ -144,19 +186,22 @@ record PartitionPlacementCalls(TopicStore logs, Disk disk) {
             return result.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
                     .setErrorMessage("Partition does not exist");
         }
+        if (logs.replication().reassignment(topic, requested.partitionIndex()) != null) {
+            return result.setErrorCode(Errors.REASSIGNMENT_IN_PROGRESS.code())
+                    .setErrorMessage(
+                            "The cluster is moving the partition with its raft group, which a Kafka client cannot change or cancel; see 'mainstay cluster status'");
+        }
         if (requested.replicas() == null) {
             return result.setErrorCode(Errors.NO_REASSIGNMENT_IN_PROGRESS.code())
                     .setErrorMessage("No reassignment is in progress");
         }
-        TopicStore.Leadership leadership = logs.leadership(topic, requested.partitionIndex());
-        List<Integer> replicas =
-                leadership == null ? List.of(logs.nodeId()) : leadership.replicas();
+        List<Integer> replicas = logs.replication().replicas(topic, requested.partitionIndex());
         return replicas.size() == requested.replicas().size()
                         && new HashSet<>(replicas).equals(new HashSet<>(requested.replicas()))
                 ? result
                 : result.setErrorCode(Errors.INVALID_REPLICA_ASSIGNMENT.code())
                         .setErrorMessage(
-                                "Replicas of all topics are hosted on nodes %s; use 'mainstay cluster replace' to move a node's replicas to another node"
+                                "The partition is hosted on nodes %s and moves only with its raft group; use 'mainstay cluster replace' to move a node's replicas to another node"
                                         .formatted(new TreeSet<>(replicas)));
     }
 }
