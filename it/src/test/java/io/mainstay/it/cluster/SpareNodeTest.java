@@ -82,7 +82,7 @@ class SpareNodeTest {
                     new CheckedQueue("orders", two.amqpPort(), three.amqpPort(), PER_SECOND)) {
                 assertThat(runCli(two, with(move, "--dry-run")).out()).contains("four acquires");
                 assertThat(TestHttp.get(four.httpUrl() + "/api/v1/jobs").body())
-                        .contains("has no data replicas");
+                        .contains("\"items\"");
                 runCli(two, with(move, "--yes", "--no-wait"));
                 awaitLog(four, "acquiring them on this node");
                 awaitLog(one, "Removed the replicas of raft groups");

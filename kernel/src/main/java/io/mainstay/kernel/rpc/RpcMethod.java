@@ -35,6 +35,10 @@ public record RpcMethod<Q, A>(
                 }
             };
 
+    public RpcMethod<Q, A> withTimeout(long newTimeoutMs) {
+        return new RpcMethod<>(number, newTimeoutMs, requestCodec, responseCodec);
+    }
+
     /// The numbers of all methods. A number is never reused.
     public static final class Numbers {
         public static final int REGISTRY_HEARTBEATS = 1;
@@ -75,6 +79,10 @@ public record RpcMethod<Q, A>(
         public static final int DIRECTORY_REPORT = 110;
 
         public static final int SERVICE_RESPONSE_CHUNK = 120;
+        public static final int TRANSACTION_USAGE = 121;
+        public static final int TRANSACTION_AWAIT = 122;
+        public static final int TRANSACTION_CLIENTS = 123;
+        public static final int TRANSACTION_RELAY = 124;
 
         private Numbers() {}
     }

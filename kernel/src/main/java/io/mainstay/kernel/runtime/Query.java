@@ -11,7 +11,7 @@ import java.util.function.BiFunction;
 /// @param machine the state machine that it reads
 /// @param number identifies the query among those of `machine`, the same in all releases
 /// @param handler computes the response from the published views. Runs on the apply thread, so it
-///     must be quick
+///     must be quick, unless it is declared as a [scan][ReplicatedService.Builder#scan]
 /// @param <M> the state machine
 /// @param <Q> the request type
 /// @param <A> the response type

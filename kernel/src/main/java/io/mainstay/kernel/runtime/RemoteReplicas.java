@@ -104,8 +104,7 @@ final class RemoteReplicas {
         }
         rpc.call(
                 node,
-                new RpcMethod<>(
-                        CALL.number(), timeoutMs, CALL.requestCodec(), CALL.responseCodec()),
+                CALL.withTimeout(timeoutMs),
                 request,
                 response -> onResponse(request, node, response, done),
                 failure -> {

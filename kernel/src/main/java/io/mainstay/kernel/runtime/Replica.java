@@ -8,6 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -90,8 +91,12 @@ public final class Replica<M, R> {
     /// Runs `query` on the apply thread, once the machine's views include every write that any node
     /// acknowledged before this call.
     public <A> void read(Function<M, A> query, Consumer<Result<A>> done) {
+        read(Runnable::run, query, done);
+    }
+
+    <A> void read(Executor executor, Function<M, A> query, Consumer<Result<A>> done) {
         group.awaitReadable(
-                () -> done.accept(evaluate(query)),
+                () -> executor.execute(() -> done.accept(evaluate(query))),
                 _ ->
                         done.accept(
                                 new Result.Rejected<>(

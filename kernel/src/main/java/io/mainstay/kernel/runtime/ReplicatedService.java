@@ -18,8 +18,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -46,6 +48,7 @@ public final class ReplicatedService<M extends StateMachine<?, R>, R> implements
     private final boolean freeingMayOvertake;
     private final @Nullable Codec<R> replyCodec;
     private final Map<Integer, Query<M, ?, ?>> queries;
+    private final Map<Integer, Executor> scanExecutors;
 
     /// The machines whose replicas are not announced yet, by group id.
     private final Map<Integer, M> created = new ConcurrentHashMap<>();
@@ -73,6 +76,7 @@ public final class ReplicatedService<M extends StateMachine<?, R>, R> implements
         private final Predicate<GroupInfo> isIn;
         private final Function<GroupInfo, M> newMachine;
         private final Map<Integer, Query<M, ?, ?>> queries = new TreeMap<>();
+        private final Map<Integer, Executor> scanExecutors = new TreeMap<>();
         private long maxPendingBytes = DEFAULT_MAX_PENDING_BYTES;
         private boolean freeingMayOvertake;
         private @Nullable Codec<R> replyCodec;
@@ -113,6 +117,12 @@ public final class ReplicatedService<M extends StateMachine<?, R>, R> implements
             return this;
         }
 
+        /// Declares a query that is too slow for the apply thread, and runs on `executor`.
+        public Builder<M, R> scan(Query<M, ?, ?> query, Executor executor) {
+            scanExecutors.put(query.number(), executor);
+            return query(query);
+        }
+
         public ReplicatedService<M, R> build() {
             return new ReplicatedService<>(this);
         }
@@ -126,6 +136,7 @@ public final class ReplicatedService<M extends StateMachine<?, R>, R> implements
         this.freeingMayOvertake = builder.freeingMayOvertake;
         this.replyCodec = builder.replyCodec;
         this.queries = Map.copyOf(builder.queries);
+        this.scanExecutors = Map.copyOf(builder.scanExecutors);
     }
 
     /// Creates the state machines of these services for a new replica; see
@@ -327,6 +338,7 @@ public final class ReplicatedService<M extends StateMachine<?, R>, R> implements
                             if (replica != null) {
                                 readAt(
                                         replica,
+                                        query.number(),
                                         machine -> query.handler().apply(machine, request),
                                         attempted);
                             } else {
@@ -345,8 +357,10 @@ public final class ReplicatedService<M extends StateMachine<?, R>, R> implements
     }
 
     /// A read that fails because the replica has left is retried elsewhere.
-    private <A> void readAt(Replica<M, R> replica, Function<M, A> query, Consumer<Result<A>> done) {
+    private <A> void readAt(
+            Replica<M, R> replica, int number, Function<M, A> query, Consumer<Result<A>> done) {
         replica.read(
+                scanExecutors.getOrDefault(number, Runnable::run),
                 query,
                 result ->
                         done.accept(
@@ -368,6 +382,21 @@ public final class ReplicatedService<M extends StateMachine<?, R>, R> implements
     /// Reads from each of the [#dataGroups], and fails if any does.
     public <Q, A> void readAll(Query<M, Q, A> query, Q request, Consumer<Result<List<A>>> done) {
         gather(dataGroups(), query, request, responses -> done.accept(responses.all()));
+    }
+
+    /// Like the other `read`; see [Result#complete].
+    public <Q, A> CompletableFuture<A> read(int group, Query<M, Q, A> query, Q request) {
+        CompletableFuture<A> response = new CompletableFuture<>();
+        read(group, query, request, result -> result.complete(response));
+        return response;
+    }
+
+    /// Reads from each of these groups, and fails if any does; see [Result#complete].
+    public <Q, A> CompletableFuture<List<A>> readEach(
+            Collection<Integer> groups, Query<M, Q, A> query, Q request) {
+        CompletableFuture<List<A>> all = new CompletableFuture<>();
+        gather(groups, query, request, responses -> responses.all().complete(all));
+        return all;
     }
 
     private static <T> Result<T> notHosted(int group) {
@@ -412,6 +441,7 @@ public final class ReplicatedService<M extends StateMachine<?, R>, R> implements
         Q request = query.requestCodec().read(ByteBuffer.wrap(read.request()));
         readAt(
                 replica,
+                query.number(),
                 machine -> query.responseCodec().write(query.handler().apply(machine, request)),
                 done);
         return true;

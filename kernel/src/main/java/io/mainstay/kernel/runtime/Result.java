@@ -2,6 +2,8 @@ package io.mainstay.kernel.runtime;
 
 import io.mainstay.kernel.group.ProposalOutcome.Reason;
 
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /// The result of a write or a read of a [ReplicatedService].
@@ -30,6 +32,17 @@ public sealed interface Result<T> {
     /// Returns the value, or `failed` if the request was rejected or its result is unknown.
     default T orElse(T failed) {
         return this instanceof Applied<T>(T value) ? value : failed;
+    }
+
+    /// Completes the future with the value, or with an [IOException] that has the failure's message.
+    default void complete(CompletableFuture<T> future) {
+        switch (this) {
+            case Applied<T>(T value) -> future.complete(value);
+            case Rejected<T>(var _, String message) ->
+                    future.completeExceptionally(new IOException(message));
+            case Unknown<T>(String message) ->
+                    future.completeExceptionally(new IOException(message));
+        }
     }
 
     /// Converts the value, and keeps a failure.

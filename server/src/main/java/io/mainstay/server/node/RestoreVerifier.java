@@ -87,7 +87,7 @@ public final class RestoreVerifier {
                     services.get(AccessControl.class).users().size(),
                     services.get(TopicNamespaces.class).topicCount(),
                     transactions.stats().open(),
-                    transactions.jobs().totalCount());
+                    transactions.jobs().totalCount().join().intValue());
         }
     }
 }

@@ -2,10 +2,11 @@ package io.mainstay.transactions.api;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Coordinates global transactions: clients begin them, the raft log records the decision, and
@@ -13,6 +14,9 @@ import java.util.function.Supplier;
 ///
 /// Requests are idempotent, because a gid (global transaction id) identifies one transaction.
 /// `done` is called once, on any thread, when the change is durable. Thread-safe and non-blocking.
+///
+/// Every method works on any node. A method that returns a future reads linearizably. The future
+/// fails while a raft group that it needs is unavailable; see [#messageOf].
 ///
 /// An instance works in one namespace, which has its own gids, jobs, topics and discrepancies.
 public interface GlobalTransactionCoordinator {
@@ -64,9 +68,8 @@ public interface GlobalTransactionCoordinator {
     /// Registers the caller for addresses that begin with `scheme://`.
     void registerCaller(String scheme, BranchCaller caller);
 
-    /// Like [#prepare], but skips the lookup of an existing transaction. Only for a gid fresh from
-    /// [#newGid].
-    void prepareNew(TransactionDraft draft, Consumer<TransactionOutcome> done);
+    /// Returns the route to applications that are connected to other nodes.
+    ClientRelay clientRelay();
 
     /// Creates a transaction that its owner will submit or abort later.
     void prepare(TransactionDraft draft, Consumer<TransactionOutcome> done);
@@ -111,40 +114,40 @@ public interface GlobalTransactionCoordinator {
     void reportSaga(
             String gid, TransactionStatus status, String reason, Consumer<TransactionOutcome> done);
 
-    /// Reads a transaction linearizably, unlike [#find].
+    /// Reads a transaction linearizably, unlike [#findLocal].
     void read(String gid, Consumer<TransactionOutcome> done);
 
     /// Executes an operator's request.
     void operate(String gid, OperatorRequest request, Consumer<TransactionOutcome> done);
 
-    /// Whether this node has a replica of every raft group with transactions. If not, [#find],
-    /// [#list], [#await], [#stats], [#reconcile] and the lists of jobs, topics and discrepancies
-    /// miss what is stored elsewhere.
-    boolean hasAllReplicas();
+    /// Returns the transaction from this node's replica, which may lag. An empty result proves
+    /// nothing, except while this node calls one of the transaction's branches.
+    Optional<GlobalTransaction> findLocal(String gid);
 
-    Optional<GlobalTransaction> find(String gid);
-
-    /// Lists transactions, newest first.
+    /// Lists transactions, newest first, without the payloads of their branches.
     ///
     /// @param before the cursor: returns only transactions created earlier, or in the same
     ///     millisecond with a greater gid; see [Position]
-    List<GlobalTransaction> list(Predicate<GlobalTransaction> filter, Position before, int limit);
+    CompletableFuture<List<GlobalTransaction>> list(
+            TransactionFilter filter, Position before, int limit);
 
-    /// Returns the stats of all namespaces together.
+    /// Returns the cluster's stats for all namespaces together. They are a few seconds old at most,
+    /// but an unavailable raft group counts with its last known values.
     Stats stats();
 
-    /// Returns the number of this namespace's unfinished transactions.
-    long openCount();
+    /// Returns the age of the oldest open transaction in any namespace, or 0.
+    CompletableFuture<Long> oldestOpenMs();
 
-    /// Compares a service's report with this node's view of the log.
-    ///
-    /// @param done receives the discrepancies, on any thread; the first ones are also stored for
-    ///     [#discrepancies]
-    void reconcile(ReconciliationReport report, Consumer<List<TransactionDiscrepancy>> done);
+    /// Returns the number of this namespace's unfinished transactions.
+    CompletableFuture<Long> openCount();
+
+    /// Compares a service's report with the log. The first discrepancies are also stored for
+    /// [#discrepancies].
+    CompletableFuture<List<TransactionDiscrepancy>> reconcile(ReconciliationReport report);
 
     /// Returns the first 50 discrepancies from the latest report of each service, whichever node
     /// received it.
-    List<TransactionDiscrepancy> discrepancies();
+    CompletableFuture<List<TransactionDiscrepancy>> discrepancies();
 
     /// Returns the scheduler for transactions that begin at set times.
     JobScheduler jobs();
@@ -153,8 +156,15 @@ public interface GlobalTransactionCoordinator {
     MessageTopics topics();
 
     /// Calls `done` with the transaction's state once it has ended or is waiting to retry a call,
-    /// or when the timeout expires. The value is empty if the transaction does not exist.
-    void await(String gid, Duration timeout, Consumer<Optional<GlobalTransaction>> done);
+    /// or with its last known state when the timeout expires.
+    ///
+    /// @param known the state that a request has returned
+    void await(GlobalTransaction known, Duration timeout, Consumer<GlobalTransaction> done);
+
+    /// Returns the message for a client about a future that has failed.
+    static String messageOf(Throwable failure) {
+        return String.valueOf(Objects.requireNonNullElse(failure.getCause(), failure).getMessage());
+    }
 
     /// A cursor in the list of all transactions, which is ordered by creation time and then by gid.
     record Position(long createdMs, String gid) {

@@ -1,6 +1,7 @@
 package io.mainstay.transactions.api;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /// Manages scheduled jobs.
@@ -16,10 +17,10 @@ public interface JobScheduler {
     int MAX_PAYLOAD_CHARS = 64 << 10;
 
     /// Returns the namespace's jobs, sorted by name.
-    List<ScheduledJob> all();
+    CompletableFuture<List<ScheduledJob>> all();
 
     /// Returns the number of jobs in all namespaces.
-    int totalCount();
+    CompletableFuture<Long> totalCount();
 
     /// Creates a job, or replaces the one with the same name. The scheduler sets `nextMs`, `lastMs`
     /// and `lastGid`.

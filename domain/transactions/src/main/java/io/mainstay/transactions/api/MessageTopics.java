@@ -1,6 +1,7 @@
 package io.mainstay.transactions.api;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /// Manages the topics of transactional messages. A message step `topic://name` is sent to each
@@ -19,7 +20,7 @@ public interface MessageTopics {
     int MAX_REMARK_LENGTH = 300;
 
     /// Returns all topics, sorted by name.
-    List<MessageTopic> all();
+    CompletableFuture<List<MessageTopic>> all();
 
     /// Adds an address to a topic, and creates the topic if necessary. If the address is subscribed
     /// already, updates its remark.

@@ -25,16 +25,15 @@ public interface RowLocks {
     /// the transaction is decided or no longer exists.
     ///
     /// @param rows if empty, all of its locks in the database
-    void release(String database, String gid, List<String> rows);
+    /// @param done runs when the release is applied or has failed. An earlier request for the same
+    ///     rows could overtake it
+    void release(String database, String gid, List<String> rows, Runnable done);
 
     /// Checks that no transaction other than `gid` has locked any of the rows. The check is
     /// linearizable: it sees all locks granted earlier on any node.
     ///
     /// @param done also receives `false` if the check fails
     void checkLockable(String database, String gid, List<String> rows, Consumer<Boolean> done);
-
-    /// Returns the number of locked rows on this node, in all namespaces.
-    long lockedRowCount();
 
     /// The outcome of a lock request.
     sealed interface LockOutcome {

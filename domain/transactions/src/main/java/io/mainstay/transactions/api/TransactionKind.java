@@ -1,20 +1,33 @@
 package io.mainstay.transactions.api;
 
-/// A transaction's mode as shown to users. Not stored.
+import io.mainstay.common.NumberedEnum;
+
+/// A transaction's mode as shown to users. The numbers are sent to other nodes.
 ///
 /// Seata's AT, TCC and XA transactions all follow the rules of [TransactionMode#XA]. They differ in
 /// the type of their branches, which is part of each address: `seata://TCC/application/resource`.
-public enum TransactionKind {
-    SAGA,
-    TCC,
-    XA,
-    AT,
-    MESSAGE,
-    WORKFLOW;
+public enum TransactionKind implements NumberedEnum {
+    SAGA(1),
+    TCC(2),
+    XA(3),
+    AT(4),
+    MESSAGE(5),
+    WORKFLOW(6);
 
     /// The prefix of a Seata branch's address. By itself, as the check address, it marks a
     /// transaction as Seata's before it has branches.
     public static final String SEATA = "seata://";
+
+    private final int number;
+
+    TransactionKind(int number) {
+        this.number = number;
+    }
+
+    @Override
+    public int number() {
+        return number;
+    }
 
     /// Returns the kind of a Seata transaction's first branch, or AT, Seata's default, if it has
     /// none or if any branch is AT.

@@ -5,7 +5,7 @@ import io.mainstay.common.NumberedEnum;
 /// The outcome of a change to a global transaction.
 public sealed interface TransactionOutcome {
 
-    /// The change is durable, applied, and visible in every view of this node. Also returned for a
+    /// The change is durable, applied, and visible to every later read. Also returned for a
     /// duplicate of an earlier change.
     record Done(GlobalTransaction transaction) implements TransactionOutcome {}
 

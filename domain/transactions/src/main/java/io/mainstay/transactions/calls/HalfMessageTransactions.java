@@ -109,7 +109,7 @@ public record HalfMessageTransactions(GlobalTransactionCoordinator transactions)
             return;
         }
         // Submitting an unknown gid would create a new transaction without a message.
-        if (transactions.find(id).isPresent()) {
+        if (transactions.findLocal(id).isPresent()) {
             submit(id, decided);
             return;
         }

@@ -10,6 +10,7 @@ import io.mainstay.transactions.finding.command.DiscrepancyCommand;
 import io.mainstay.transactions.finding.state.DiscrepancyMachine;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /// Stores the discrepancies found in services' reports: mismatches between the transaction log and
 /// the calls that a service executed. A discrepancy stays until a later report of the service no
@@ -24,6 +25,7 @@ final class DiscrepancyStore {
                             group -> group.id() == GROUP,
                             _ -> new DiscrepancyMachine())
                     .replies(RpcMethod.Codec.FLAG)
+                    .query(TransactionQueries.DISCREPANCIES)
                     .build();
 
     ReplicatedService<?, ?> service() {
@@ -46,7 +48,7 @@ final class DiscrepancyStore {
                                                 each.description()))
                         .toList();
         DiscrepancyCommand command = new DiscrepancyCommand(service, stored);
-        var replica = table.local(GROUP);
+        var replica = table.serving(GROUP);
         if (replica != null && isStored(command, replica.machine().all())) {
             done.run();
         } else {
@@ -64,12 +66,18 @@ final class DiscrepancyStore {
                 : stored.contains(report);
     }
 
-    /// Returns the discrepancies from the latest report of every service, from the local replica.
-    /// Their service names are [QualifiedName]s.
-    List<TransactionDiscrepancy> all() {
-        return table.locals().stream()
-                .flatMap(replica -> replica.machine().all().stream())
-                .flatMap(each -> each.discrepancies().stream())
-                .toList();
+    /// Returns the discrepancies from the latest report of every service in a namespace.
+    CompletableFuture<List<TransactionDiscrepancy>> list(String namespace) {
+        return table.read(GROUP, TransactionQueries.DISCREPANCIES, namespace);
+    }
+
+    /// Counts the discrepancies in this node's replica of a raft group.
+    long localCount(int group) {
+        var replica = table.local(group);
+        return replica == null
+                ? 0
+                : replica.machine().all().stream()
+                        .mapToLong(each -> each.discrepancies().size())
+                        .sum();
     }
 }

@@ -1,6 +1,7 @@
 package io.mainstay.transactions.service;
 
 import io.mainstay.kernel.cluster.SlotMap;
+import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 
 import java.nio.charset.StandardCharsets;
@@ -39,6 +40,7 @@ final class GroupAffinity {
                 groups.entrySet().stream()
                         .filter(each -> each.getValue().isLeader())
                         .map(Map.Entry::getKey)
+                        .filter(GroupKind.DATA.ids(slots.get().groups())::contains)
                         .toList();
         group =
                 led.stream()

@@ -10,6 +10,7 @@ import io.mainstay.kernel.runtime.Replica;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.platform.Clock;
 import io.mainstay.transactions.api.BranchLeg;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.JobOutcome;
 import io.mainstay.transactions.api.JobScheduler;
 import io.mainstay.transactions.api.ScheduledJob;
@@ -27,6 +28,7 @@ import org.slf4j.LoggerFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
@@ -50,6 +52,8 @@ final class JobService {
                             group -> group.id() == GROUP,
                             _ -> new ScheduledJobMachine())
                     .replies(ReplyCodecs.JOB)
+                    .query(TransactionQueries.JOBS)
+                    .query(TransactionQueries.JOB_COUNT)
                     .build();
 
     JobService(TransactionService transactions, Clock clock) {
@@ -74,13 +78,17 @@ final class JobService {
                 });
     }
 
-    List<ScheduledJob> all() {
-        var replica = service.local(GROUP);
-        return replica == null ? List.of() : replica.machine().all();
+    private CompletableFuture<List<ScheduledJob>> list(String namespace) {
+        return service.read(GROUP, TransactionQueries.JOBS, namespace)
+                .thenApply(
+                        jobs ->
+                                jobs.stream()
+                                        .map(job -> job.withName(QualifiedName.nameOf(job.name())))
+                                        .toList());
     }
 
     private long nowMs() {
-        var replica = service.local(GROUP);
+        var replica = service.serving(GROUP);
         return replica == null ? clock.wallMs() : replica.group().timeMs();
     }
 
@@ -120,36 +128,45 @@ final class JobService {
         }
         String namespace = QualifiedName.namespaceOf(job.name());
         long limit = quota.limit(namespace);
-        if (limit != NamespaceQuota.UNLIMITED && isNewBeyond(limit, namespace, job.name())) {
-            done.accept(new JobOutcome.Rejected(false, quota.exceededMessage(namespace)));
+        ScheduledJobCommand put = new ScheduledJobCommand.Put(job.withLastRun(0, "", next));
+        if (limit == NamespaceQuota.UNLIMITED) {
+            submit(put, false, done);
             return;
         }
-        submit(new ScheduledJobCommand.Put(job.withLastRun(0, "", next)), false, done);
-    }
-
-    private boolean isNewBeyond(long limit, String namespace, String name) {
-        List<String> names =
-                all().stream()
-                        .map(ScheduledJob::name)
-                        .filter(each -> QualifiedName.isIn(namespace, each))
-                        .toList();
-        return names.size() >= limit && !names.contains(name);
+        var _ =
+                service.read(GROUP, TransactionQueries.JOBS, namespace)
+                        .whenComplete(
+                                (jobs, failure) -> {
+                                    if (failure != null) {
+                                        done.accept(
+                                                new JobOutcome.Rejected(
+                                                        true,
+                                                        GlobalTransactionCoordinator.messageOf(
+                                                                failure)));
+                                    } else if (jobs.size() >= limit
+                                            && jobs.stream()
+                                                    .map(ScheduledJob::name)
+                                                    .noneMatch(job.name()::equals)) {
+                                        done.accept(
+                                                new JobOutcome.Rejected(
+                                                        false, quota.exceededMessage(namespace)));
+                                    } else {
+                                        submit(put, false, done);
+                                    }
+                                });
     }
 
     /// Returns the jobs of one namespace, under the names that its clients use.
     JobScheduler in(String namespace) {
         return new JobScheduler() {
             @Override
-            public List<ScheduledJob> all() {
-                return JobService.this.all().stream()
-                        .filter(job -> QualifiedName.isIn(namespace, job.name()))
-                        .map(job -> job.withName(QualifiedName.nameOf(job.name())))
-                        .toList();
+            public CompletableFuture<List<ScheduledJob>> all() {
+                return list(namespace);
             }
 
             @Override
-            public int totalCount() {
-                return JobService.this.all().size();
+            public CompletableFuture<Long> totalCount() {
+                return service.read(GROUP, TransactionQueries.JOB_COUNT, true);
             }
 
             @Override

@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /// Stores the topics of all namespaces in [MessageTopicMachine], under [QualifiedName]s.
@@ -46,6 +47,7 @@ final class MessageTopicService {
                             _ -> new MessageTopicMachine())
                     .replies(ReplyCodecs.TOPIC)
                     .query(TransactionQueries.TOPICS)
+                    .query(TransactionQueries.ALL_TOPICS)
                     .build();
     private final BranchCallerRegistry callers;
 
@@ -55,11 +57,6 @@ final class MessageTopicService {
 
     ReplicatedService<?, ?> service() {
         return table;
-    }
-
-    List<MessageTopic> all() {
-        var replica = table.local(GROUP);
-        return replica == null ? List.of() : replica.machine().all();
     }
 
     private void submit(
@@ -128,11 +125,13 @@ final class MessageTopicService {
     MessageTopics in(String namespace) {
         return new MessageTopics() {
             @Override
-            public List<MessageTopic> all() {
-                return MessageTopicService.this.all().stream()
-                        .filter(topic -> QualifiedName.isIn(namespace, topic.name()))
-                        .map(MessageTopicService::toClient)
-                        .toList();
+            public CompletableFuture<List<MessageTopic>> all() {
+                return table.read(GROUP, TransactionQueries.ALL_TOPICS, namespace)
+                        .thenApply(
+                                topics ->
+                                        topics.stream()
+                                                .map(MessageTopicService::toClient)
+                                                .toList());
             }
 
             @Override

@@ -3,6 +3,7 @@ package io.mainstay.transactions.service;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.QualifiedName;
 import io.mainstay.transactions.api.BranchCaller;
+import io.mainstay.transactions.api.ClientRelay;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
@@ -15,6 +16,7 @@ import io.mainstay.transactions.api.SubmitOptions;
 import io.mainstay.transactions.api.TransactionBranch;
 import io.mainstay.transactions.api.TransactionDiscrepancy;
 import io.mainstay.transactions.api.TransactionDraft;
+import io.mainstay.transactions.api.TransactionFilter;
 import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionPolicy;
 import io.mainstay.transactions.api.TransactionStatus;
@@ -22,9 +24,9 @@ import io.mainstay.transactions.api.TransactionStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Implements [GlobalTransactionCoordinator] for one namespace. Qualifies the gids of requests,
@@ -119,8 +121,8 @@ record NamespaceCoordinator(TransactionService service, String namespace)
     }
 
     @Override
-    public void prepareNew(TransactionDraft draft, Consumer<TransactionOutcome> done) {
-        service.prepareNew(stored(draft), translating(done));
+    public ClientRelay clientRelay() {
+        return service.clientRelay();
     }
 
     @Override
@@ -181,59 +183,40 @@ record NamespaceCoordinator(TransactionService service, String namespace)
     }
 
     @Override
-    public boolean hasAllReplicas() {
-        return service.hasAllReplicas();
+    public Optional<GlobalTransaction> findLocal(String gid) {
+        return Optional.ofNullable(service.lookup().findLocal(stored(gid)))
+                .map(NamespaceCoordinator::toClient);
     }
 
     @Override
-    public Optional<GlobalTransaction> find(String gid) {
-        Optional<GlobalTransaction> found = service.find(stored(gid));
-        return isDefault() ? found : found.map(NamespaceCoordinator::toClient);
-    }
-
-    @Override
-    public List<GlobalTransaction> list(
-            Predicate<GlobalTransaction> filter, Position before, int limit) {
-        return service
-                .list(
-                        each ->
-                                QualifiedName.isIn(namespace, each.gid())
-                                        && filter.test(toClient(each)),
-                        new Position(before.createdMs(), stored(before.gid())),
-                        limit)
-                .stream()
-                .map(NamespaceCoordinator::toClient)
-                .toList();
+    public CompletableFuture<List<GlobalTransaction>> list(
+            TransactionFilter filter, Position before, int limit) {
+        return service.lookup().list(new TransactionPage(namespace, filter, before, limit));
     }
 
     @Override
     public Stats stats() {
-        return service.stats();
+        return service.stats().values();
     }
 
     @Override
-    public long openCount() {
-        return service.openCount(namespace);
+    public CompletableFuture<Long> oldestOpenMs() {
+        return service.lookup().oldestOpenMs();
     }
 
     @Override
-    public void reconcile(
-            ReconciliationReport report, Consumer<List<TransactionDiscrepancy>> done) {
-        service.reconcile(namespace, report, done);
+    public CompletableFuture<Long> openCount() {
+        return service.lookup().openCount(namespace);
     }
 
     @Override
-    public List<TransactionDiscrepancy> discrepancies() {
-        return service.discrepancyStore().all().stream()
-                .filter(each -> QualifiedName.isIn(namespace, each.service()))
-                .map(
-                        each ->
-                                new TransactionDiscrepancy(
-                                        QualifiedName.nameOf(each.service()),
-                                        each.gid(),
-                                        each.branch(),
-                                        each.description()))
-                .toList();
+    public CompletableFuture<List<TransactionDiscrepancy>> reconcile(ReconciliationReport report) {
+        return service.reconcile(namespace, report);
+    }
+
+    @Override
+    public CompletableFuture<List<TransactionDiscrepancy>> discrepancies() {
+        return service.discrepancyStore().list(namespace);
     }
 
     @Override
@@ -247,12 +230,10 @@ record NamespaceCoordinator(TransactionService service, String namespace)
     }
 
     @Override
-    public void await(String gid, Duration timeout, Consumer<Optional<GlobalTransaction>> done) {
+    public void await(GlobalTransaction known, Duration timeout, Consumer<GlobalTransaction> done) {
         service.await(
-                stored(gid),
+                isDefault() ? known : known.withGid(stored(known.gid())),
                 timeout,
-                isDefault()
-                        ? done
-                        : found -> done.accept(found.map(NamespaceCoordinator::toClient)));
+                latest -> done.accept(toClient(latest)));
     }
 }

@@ -45,9 +45,11 @@ record NamespaceRowLocks(RowLockService service, String namespace) implements Ro
     }
 
     @Override
-    public void release(String database, String gid, List<String> rows) {
-        if (!isReserved(database, gid)) {
-            service.release(stored(database), stored(gid), rows);
+    public void release(String database, String gid, List<String> rows, Runnable done) {
+        if (isReserved(database, gid)) {
+            done.run();
+        } else {
+            service.release(stored(database), stored(gid), rows, done);
         }
     }
 
@@ -59,10 +61,5 @@ record NamespaceRowLocks(RowLockService service, String namespace) implements Ro
         } else {
             service.checkLockable(stored(database), stored(gid), rows, done);
         }
-    }
-
-    @Override
-    public long lockedRowCount() {
-        return service.lockedRowCount();
     }
 }

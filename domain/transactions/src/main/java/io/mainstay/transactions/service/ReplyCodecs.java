@@ -14,25 +14,17 @@ import io.mainstay.transactions.command.TransactionWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Encodes the replies of this domain's state machines for a node that has no replica. Each reply
 /// is the number of its type, followed by its fields.
 final class ReplyCodecs {
 
     static final Codec<TransactionOutcome> TRANSACTION =
-            new Codec<>() {
-                @Override
-                public ByteBuffer write(TransactionOutcome outcome) {
-                    TransactionWriter out = new TransactionWriter(256);
-                    writeTransaction(out, outcome);
-                    return out.finish();
-                }
-
-                @Override
-                public TransactionOutcome read(ByteBuffer bytes) {
-                    return readTransaction(new TransactionReader(bytes));
-                }
-            };
+            of(ReplyCodecs::writeTransaction, ReplyCodecs::readTransaction);
 
     static final Codec<LockOutcome> LOCK =
             Codec.ofFields(ReplyCodecs::writeLock, ReplyCodecs::readLock);
@@ -42,6 +34,32 @@ final class ReplyCodecs {
             Codec.ofFields(ReplyCodecs::writeTopic, ReplyCodecs::readTopic);
 
     private ReplyCodecs() {}
+
+    /// Creates the codec of a value that contains parts of transactions.
+    static <T> Codec<T> of(
+            BiConsumer<TransactionWriter, T> writer, Function<TransactionReader, T> reader) {
+        return new Codec<>() {
+            @Override
+            public ByteBuffer write(T value) {
+                TransactionWriter out = new TransactionWriter(256);
+                writer.accept(out, value);
+                return out.finish();
+            }
+
+            @Override
+            public T read(ByteBuffer bytes) {
+                return reader.apply(new TransactionReader(bytes));
+            }
+        };
+    }
+
+    /// Creates the codec of a list: its size, then its items.
+    static <T> Codec<List<T>> listOf(
+            BiConsumer<TransactionWriter, T> writer, Function<TransactionReader, T> reader) {
+        return of(
+                (out, items) -> writeList(out, items, item -> writer.accept(out, item)),
+                in -> readList(in, () -> reader.apply(in)));
+    }
 
     private static void writeTransaction(TransactionWriter out, TransactionOutcome outcome) {
         switch (outcome) {
@@ -137,16 +155,24 @@ final class ReplyCodecs {
     }
 
     static void writeTexts(FieldWriter out, List<String> texts) {
-        out.number(texts.size());
-        texts.forEach(out::text);
+        writeList(out, texts, out::text);
     }
 
     static List<String> readTexts(FieldReader in) {
-        List<String> texts = new ArrayList<>();
+        return readList(in, in::text);
+    }
+
+    static <T> void writeList(FieldWriter out, List<T> items, Consumer<T> writeItem) {
+        out.number(items.size());
+        items.forEach(writeItem);
+    }
+
+    static <T> List<T> readList(FieldReader in, Supplier<T> readItem) {
+        List<T> items = new ArrayList<>();
         for (int left = in.count(1); left > 0; left--) {
-            texts.add(in.text());
+            items.add(readItem.get());
         }
-        return texts;
+        return items;
     }
 
     private static IllegalArgumentException unknownType(int type) {

@@ -2,6 +2,7 @@ package io.mainstay.transactions.service;
 
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.GroupInfo;
+import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.LeaderContext;
@@ -13,6 +14,7 @@ import io.mainstay.transactions.lock.command.RowLockCommand;
 import io.mainstay.transactions.lock.command.RowLockCommand.Acquire;
 import io.mainstay.transactions.lock.command.RowLockCommand.Release;
 import io.mainstay.transactions.lock.state.RowLockMachine;
+import io.mainstay.transactions.service.GroupUsage.LockUsage;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -86,19 +88,19 @@ final class RowLockService {
     }
 
     void acquire(String database, String gid, List<String> rows, Consumer<LockOutcome> done) {
-        long chars =
-                service.locals().stream().mapToLong(each -> each.machine().nameChars()).sum()
-                        + rows.stream().mapToLong(String::length).sum();
+        LockUsage locked = total();
+        long chars = locked.chars() + rows.stream().mapToLong(String::length).sum();
+
         if (chars > MAX_LOCKED_CHARS) {
             done.accept(
                     new Unavailable(
                             "Cannot lock more rows: their keys would total %d characters, but the limit for this heap size is %d"
                                     .formatted(chars, MAX_LOCKED_CHARS)));
-        } else if (lockedRowCount() + rows.size() > MAX_LOCKED_ROWS) {
+        } else if (locked.rows() + rows.size() > MAX_LOCKED_ROWS) {
             done.accept(
                     new Unavailable(
                             "Cannot lock %d more rows: %d are already locked, and the limit for this heap size is %d"
-                                    .formatted(rows.size(), lockedRowCount(), MAX_LOCKED_ROWS)));
+                                    .formatted(rows.size(), locked.rows(), MAX_LOCKED_ROWS)));
         } else {
             acquireFrom(0, new Acquire(database, gid, rows), new ArrayList<>(), done);
         }
@@ -129,11 +131,11 @@ final class RowLockService {
                 });
     }
 
-    void release(String database, String gid, List<String> rows) {
+    void release(String database, String gid, List<String> rows, Runnable done) {
         if (rows.isEmpty()) {
-            submit(new Release(database, gid, rows), _ -> {});
+            submit(new Release(database, gid, rows), _ -> done.run());
         } else {
-            releaseFrom(0, new Release(database, gid, rows), () -> {});
+            releaseFrom(0, new Release(database, gid, rows), done);
         }
     }
 
@@ -162,14 +164,37 @@ final class RowLockService {
     }
 
     void checkLockable(String database, String gid, List<String> rows, Consumer<Boolean> done) {
+        int end = endOfCommand(rows, 0);
         service.read(
                 groupOf(database),
                 TransactionQueries.IS_LOCKABLE,
-                new TransactionQueries.LockCheck(database, gid, rows),
-                result -> done.accept(result.orElse(false)));
+                new TransactionQueries.LockCheck(database, gid, rows.subList(0, end)),
+                result -> {
+                    boolean isLockable = result.orElse(false);
+                    if (isLockable && end < rows.size()) {
+                        checkLockable(database, gid, rows.subList(end, rows.size()), done);
+                    } else {
+                        done.accept(isLockable);
+                    }
+                });
     }
 
-    long lockedRowCount() {
-        return service.locals().stream().mapToLong(each -> each.machine().all().size()).sum();
+    /// Returns the locks in this node's replica of a raft group.
+    LockUsage localUsage(int group) {
+        var replica = service.local(group);
+        return replica == null
+                ? LockUsage.NONE
+                : new LockUsage(replica.machine().all().size(), replica.machine().nameChars());
+    }
+
+    /// Returns the locks of the cluster. Those on other nodes were counted a few seconds ago.
+    LockUsage total() {
+        LockUsage total = LockUsage.NONE;
+        for (int number = slots.get().groups(); number > 0; number--) {
+            int group = GroupKind.DATA.id(number);
+            GroupUsage remote = transactions.stats().remoteUsage(group);
+            total = total.plus(remote == null ? localUsage(group) : remote.locks());
+        }
+        return total;
     }
 }

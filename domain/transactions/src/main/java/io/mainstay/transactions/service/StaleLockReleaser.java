@@ -20,9 +20,6 @@ import java.util.function.Consumer;
 /// unless all of them respond. Thread-safe.
 final class StaleLockReleaser {
 
-    /// That many gids fit into a call to another node.
-    private static final int OWNERS_PER_QUERY = 2_000;
-
     private final RowLockMachine machine;
     private final BiConsumer<List<String>, Consumer<Result<Set<String>>>> findNeedingLocks;
     private final RowLockService locks;
@@ -55,7 +52,8 @@ final class StaleLockReleaser {
             finish(stale);
             return;
         }
-        List<String> part = owners.subList(from, Math.min(owners.size(), from + OWNERS_PER_QUERY));
+        List<String> part =
+                owners.subList(from, Math.min(owners.size(), from + TransactionQueries.MAX_GIDS));
         findNeedingLocks.accept(
                 part,
                 result -> {
@@ -80,7 +78,7 @@ final class StaleLockReleaser {
                             if (stale.contains(gid)
                                     && before.contains(gid)
                                     && released.add(List.of(row.database(), gid))) {
-                                locks.release(row.database(), gid, List.of());
+                                locks.release(row.database(), gid, List.of(), () -> {});
                             }
                         });
     }

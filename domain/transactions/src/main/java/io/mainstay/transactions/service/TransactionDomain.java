@@ -11,6 +11,7 @@ import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.messaging.api.HalfMessageStore;
@@ -23,7 +24,6 @@ import io.mainstay.transactions.api.StoppableBranchCaller;
 import io.mainstay.transactions.calls.HalfMessageTransactions;
 import io.mainstay.transactions.calls.QueueBranchCaller;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +35,6 @@ public final class TransactionDomain implements Domain {
 
     private final DomainContext context;
     private final TransactionService transactions;
-    private final RowLockService locks;
-    private final List<ReplicatedService<?, ?>> services = new ArrayList<>();
 
     private Runnable stopQueueBranches = () -> {};
 
@@ -51,10 +49,6 @@ public final class TransactionDomain implements Domain {
         if (context.settings().isOn(TransactionConfig.PAUSE_OUTGOING_CALLS)) {
             transactions.pauseOutgoingCalls();
         }
-        this.locks =
-                new RowLockService(transactions, () -> context.placement().placement().queues());
-        services.addAll(transactions.services());
-        services.add(locks.service());
     }
 
     public static DomainFactory factory() {
@@ -78,21 +72,25 @@ public final class TransactionDomain implements Domain {
 
     @Override
     public List<StateMachine<?, ?>> machines(GroupInfo group) {
-        return ReplicatedService.machinesFor(group, services);
+        return ReplicatedService.machinesFor(group, transactions.services());
     }
 
     @Override
     public void start(RaftGroups groups) {
         ServiceRuntime runtime = context.services().get(ServiceRuntime.class);
-        services.forEach(service -> service.start(runtime));
+        transactions.services().forEach(service -> service.start(runtime));
         transactions.start(
-                runtime, groups.nodeId(), context.services().get(NamespaceQuota.Lookup.class));
+                runtime,
+                context.services().get(PeerRpc.class),
+                context.services().get(NamespaceQuota.Lookup.class));
         context.services()
                 .register(
                         GlobalTransactionCoordinator.class,
                         new NamespaceCoordinator(transactions, NamespaceName.DEFAULT));
         context.services()
-                .register(RowLocks.class, new NamespaceRowLocks(locks, NamespaceName.DEFAULT));
+                .register(
+                        RowLocks.class,
+                        new NamespaceRowLocks(transactions.locks(), NamespaceName.DEFAULT));
         context.services()
                 .find(Messaging.class)
                 .ifPresent(messaging -> startQueueBranches(messaging, runtime));
@@ -119,7 +117,7 @@ public final class TransactionDomain implements Domain {
     @Override
     public void onListening() {
         transactions.onHeadsReady();
-        locks.startReleasingStaleLocks();
+        transactions.locks().startReleasingStaleLocks();
     }
 
     @Override
@@ -138,15 +136,15 @@ public final class TransactionDomain implements Domain {
         meters.gauge(
                 Metric.of("mainstay.transactions.oldest", "Age of the oldest open transaction.")
                         .withUnit("seconds"),
-                () -> transactions.stats().oldestMs() / 1e3);
+                () -> transactions.stats().values().oldestMs() / 1e3);
         meters.gauge(
                 Metric.of(
                         "mainstay.transactions.differences",
                         "Discrepancies between the transaction log and the latest report of each service; at most 50 per service."),
-                () -> transactions.discrepancyStore().all().size());
+                () -> transactions.stats().discrepancies());
         meters.gauge(
                 Metric.of("mainstay.transactions.rows", "Rows locked by global transactions."),
-                locks::lockedRowCount);
+                () -> transactions.locks().total().rows());
         for (String end : List.of("succeeded", "failed")) {
             meters.counter(
                     Metric.of(
@@ -155,8 +153,8 @@ public final class TransactionDomain implements Domain {
                             .withLabel("end", end),
                     () ->
                             end.equals("failed")
-                                    ? transactions.stats().failed()
-                                    : transactions.stats().succeeded());
+                                    ? transactions.stats().values().failed()
+                                    : transactions.stats().values().succeeded());
         }
         for (String result : List.of("answered", "none")) {
             meters.counter(
@@ -164,8 +162,8 @@ public final class TransactionDomain implements Domain {
                             .withLabel("result", result),
                     () ->
                             result.equals("none")
-                                    ? transactions.stats().callsWithoutResult()
-                                    : transactions.stats().callsWithResult());
+                                    ? transactions.stats().values().callsWithoutResult()
+                                    : transactions.stats().values().callsWithResult());
         }
     }
 
@@ -173,12 +171,12 @@ public final class TransactionDomain implements Domain {
             MetricRegistry meters, String name, String description, ToLongFunction<Stats> value) {
         meters.gauge(
                 Metric.of("mainstay.transactions." + name, description),
-                () -> value.applyAsLong(transactions.stats()));
+                () -> value.applyAsLong(transactions.stats().values()));
     }
 
     @Override
     public Map<String, Object> overview() {
-        Stats stats = transactions.stats();
+        Stats stats = transactions.stats().values();
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("open", stats.open());
         fields.put("heldUp", stats.stalled());
@@ -192,6 +190,6 @@ public final class TransactionDomain implements Domain {
     @Override
     public void close() {
         stopQueueBranches.run();
-        services.forEach(ReplicatedService::close);
+        transactions.close();
     }
 }

@@ -30,9 +30,13 @@ final class TransactionGroup {
     private final Replica<TransactionMachine, TransactionOutcome> replica;
     private final TransactionMachine machine;
     private final InFlightBranchCalls calls;
+    private final long instanceId;
 
     TransactionGroup(
-            Replica<TransactionMachine, TransactionOutcome> replica, BranchCallerRegistry callers) {
+            Replica<TransactionMachine, TransactionOutcome> replica,
+            BranchCallerRegistry callers,
+            long instanceId) {
+        this.instanceId = instanceId;
         this.replica = replica;
         this.machine = replica.machine();
         this.calls = new InFlightBranchCalls(callers::call, this::submitEnding);
@@ -43,8 +47,9 @@ final class TransactionGroup {
     /// Defines the service of transactions in the selected raft groups.
     ///
     /// @param onChange called on the apply thread for each new version of a transaction
+    /// @param scans runs the queries that visit all transactions
     static ReplicatedService<TransactionMachine, TransactionOutcome> newService(
-            Predicate<GroupInfo> isIn, Consumer<GlobalTransaction> onChange) {
+            Predicate<GroupInfo> isIn, Consumer<GlobalTransaction> onChange, Executor scans) {
         return ReplicatedService.builder(
                         MachineId.TRANSACTIONS,
                         isIn,
@@ -57,6 +62,11 @@ final class TransactionGroup {
                 .replies(ReplyCodecs.TRANSACTION)
                 .query(TransactionQueries.FIND)
                 .query(TransactionQueries.NEEDING_LOCKS)
+                .query(TransactionQueries.EXISTING)
+                .query(TransactionQueries.OPEN_COUNT)
+                .query(TransactionQueries.SIZE)
+                .scan(TransactionQueries.LIST, scans)
+                .scan(TransactionQueries.OLDEST_OPEN, scans)
                 .build();
     }
 
@@ -67,6 +77,11 @@ final class TransactionGroup {
                         new TransactionOutcome.Rejected(
                                 TransactionOutcome.Reason.UNAVAILABLE, message),
                 TransactionOutcome.Unknown::new);
+    }
+
+    /// See [GroupUsage#source].
+    long instanceId() {
+        return instanceId;
     }
 
     GlobalTransactionView view() {
@@ -131,17 +146,9 @@ final class TransactionGroup {
     }
 
     /// Purges ended transactions that exceed the count limit or the retention time.
-    ///
-    /// @param retainedFraction the fraction of ended transactions to retain; 1 for all
-    void purgeEnded(double retainedFraction, long retentionMs) {
+    void purgeEnded(int maxRetained, long retentionMs) {
         long oldestKeptMs = replica.group().timeMs() - retentionMs;
-        if (isLeader()
-                && ((retainedFraction < 1 && retainedCount() > 0)
-                        || machine.oldestEndMs() < oldestKeptMs)) {
-            int maxRetained =
-                    retainedFraction < 1
-                            ? (int) (retainedCount() * retainedFraction)
-                            : Integer.MAX_VALUE;
+        if (isLeader() && (retainedCount() > maxRetained || machine.oldestEndMs() < oldestKeptMs)) {
             submitEnding(new Purge(maxRetained, oldestKeptMs), _ -> {});
         }
     }

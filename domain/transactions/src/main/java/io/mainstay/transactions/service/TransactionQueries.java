@@ -2,14 +2,23 @@ package io.mainstay.transactions.service;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.QualifiedName;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.rpc.RpcMethod.Codec;
 import io.mainstay.kernel.runtime.Query;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.MessageTopic;
 import io.mainstay.transactions.api.MessageTopic.Subscriber;
+import io.mainstay.transactions.api.ScheduledJob;
+import io.mainstay.transactions.api.TransactionDiscrepancy;
 import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionStatus;
+import io.mainstay.transactions.command.TransactionReader;
+import io.mainstay.transactions.command.TransactionWriter;
+import io.mainstay.transactions.finding.command.DiscrepancyCommand;
+import io.mainstay.transactions.finding.state.DiscrepancyMachine;
+import io.mainstay.transactions.job.command.ScheduledJobCommand;
+import io.mainstay.transactions.job.state.ScheduledJobMachine;
 import io.mainstay.transactions.lock.state.RowLockMachine;
 import io.mainstay.transactions.state.TransactionMachine;
 import io.mainstay.transactions.topic.state.MessageTopicMachine;
@@ -18,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /// The linearizable reads of this domain, which work whether or not the raft group is hosted here.
 final class TransactionQueries {
@@ -25,6 +35,12 @@ final class TransactionQueries {
     private static final Codec<String> TEXT = Codec.ofFields(FieldWriter::text, FieldReader::text);
     private static final Codec<List<String>> TEXTS =
             Codec.ofFields(ReplyCodecs::writeTexts, ReplyCodecs::readTexts);
+
+    private static final Codec<Long> NUMBER =
+            Codec.ofFields(FieldWriter::number, FieldReader::number);
+
+    /// That many gids fit into a request to another node.
+    static final int MAX_GIDS = 2_000;
 
     /// Returns the transaction with a gid as `Done`, or `NotFound`.
     static final Query<TransactionMachine, String, TransactionOutcome> FIND =
@@ -46,6 +62,91 @@ final class TransactionQueries {
                             gids.stream()
                                     .filter(gid -> needsLocks(machine.view().find(gid)))
                                     .toList());
+
+    static final Query<TransactionMachine, TransactionPage, List<GlobalTransaction>> LIST =
+            new Query<>(
+                    MachineId.TRANSACTIONS,
+                    3,
+                    TransactionPage.CODEC,
+                    ReplyCodecs.listOf(
+                            TransactionWriter::transaction, TransactionReader::transaction),
+                    (machine, page) -> page.select(machine.view()));
+
+    /// Selects the gids whose transactions are in this raft group.
+    static final Query<TransactionMachine, List<String>, List<String>> EXISTING =
+            new Query<>(
+                    MachineId.TRANSACTIONS,
+                    4,
+                    TEXTS,
+                    TEXTS,
+                    (machine, gids) ->
+                            gids.stream().filter(gid -> machine.view().find(gid) != null).toList());
+
+    /// Counts the open transactions of a namespace.
+    static final Query<TransactionMachine, String, Long> OPEN_COUNT =
+            new Query<>(
+                    MachineId.TRANSACTIONS,
+                    5,
+                    TEXT,
+                    NUMBER,
+                    (machine, namespace) -> (long) machine.view().openCount(namespace));
+
+    /// Counts the open and retained transactions of all namespaces.
+    static final Query<TransactionMachine, Boolean, Long> SIZE =
+            new Query<>(
+                    MachineId.TRANSACTIONS,
+                    6,
+                    Codec.FLAG,
+                    NUMBER,
+                    (machine, _) -> (long) machine.view().size());
+
+    /// Returns the age that the oldest open transaction has at the given time, or 0.
+    static final Query<TransactionMachine, Long, Long> OLDEST_OPEN =
+            new Query<>(
+                    MachineId.TRANSACTIONS,
+                    7,
+                    NUMBER,
+                    NUMBER,
+                    (machine, nowMs) ->
+                            machine.view().open().stream()
+                                    .map(each -> nowMs - each.createdMs())
+                                    .reduce(0L, Math::max));
+
+    /// Returns the jobs of a namespace.
+    static final Query<ScheduledJobMachine, String, List<ScheduledJob>> JOBS =
+            new Query<>(
+                    MachineId.JOBS,
+                    1,
+                    TEXT,
+                    ReplyCodecs.listOf(ScheduledJobCommand::write, ScheduledJobCommand::read),
+                    (machine, namespace) ->
+                            inNamespace(namespace, machine.all(), ScheduledJob::name));
+
+    /// Counts the jobs of all namespaces.
+    static final Query<ScheduledJobMachine, Boolean, Long> JOB_COUNT =
+            new Query<>(
+                    MachineId.JOBS,
+                    2,
+                    Codec.FLAG,
+                    NUMBER,
+                    (machine, _) -> (long) machine.all().size());
+
+    /// Returns the stored discrepancies of a namespace's services.
+    static final Query<DiscrepancyMachine, String, List<TransactionDiscrepancy>> DISCREPANCIES =
+            new Query<>(
+                    MachineId.FINDINGS,
+                    1,
+                    TEXT,
+                    ReplyCodecs.listOf(
+                            (out, each) ->
+                                    out.text(each.service())
+                                            .text(each.gid())
+                                            .text(each.branch())
+                                            .text(each.description()),
+                            in ->
+                                    new TransactionDiscrepancy(
+                                            in.text(), in.text(), in.text(), in.text())),
+                    TransactionQueries::discrepancies);
 
     /// The rows that a transaction wants to lock.
     record LockCheck(String database, String gid, List<String> rows) {}
@@ -75,7 +176,38 @@ final class TransactionQueries {
                                     .filter(topic -> names.contains(topic.name()))
                                     .toList());
 
+    /// Returns the message topics of a namespace.
+    static final Query<MessageTopicMachine, String, List<MessageTopic>> ALL_TOPICS =
+            new Query<>(
+                    MachineId.MESSAGE_TOPICS,
+                    2,
+                    TEXT,
+                    TOPICS.responseCodec(),
+                    (machine, namespace) ->
+                            inNamespace(namespace, machine.all(), MessageTopic::name));
+
     private TransactionQueries() {}
+
+    private static <T> List<T> inNamespace(
+            String namespace, List<T> all, Function<T, String> name) {
+        return all.stream()
+                .filter(each -> QualifiedName.isIn(namespace, name.apply(each)))
+                .toList();
+    }
+
+    private static List<TransactionDiscrepancy> discrepancies(
+            DiscrepancyMachine machine, String namespace) {
+        return inNamespace(namespace, machine.all(), DiscrepancyCommand::service).stream()
+                .flatMap(report -> report.discrepancies().stream())
+                .map(
+                        each ->
+                                new TransactionDiscrepancy(
+                                        QualifiedName.nameOf(each.service()),
+                                        each.gid(),
+                                        each.branch(),
+                                        each.description()))
+                .toList();
+    }
 
     private static TransactionOutcome find(TransactionMachine machine, String gid) {
         GlobalTransaction found = machine.view().find(gid);

@@ -10,14 +10,12 @@ import io.mainstay.transactions.api.TransactionDiscrepancy;
 import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionStatus;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.function.Predicate;
 
 /// Compares a service's reconciliation report, which lists the calls that it executed in a time
 /// window, with the transaction log.
@@ -33,12 +31,12 @@ final class TransactionReconciler {
 
     /// The transactions in the log.
     ///
-    /// @param all unordered
-    /// @param find looks up a gid; returns `null` if it does not exist
+    /// @param all includes those that began and ended in the report's window; unordered
+    /// @param exists tests a gid of the report
     /// @param isComplete whether no transaction in the report's window has been purged
     record LogView(
             Iterable<GlobalTransaction> all,
-            Function<String, @Nullable GlobalTransaction> find,
+            Predicate<String> exists,
             boolean isComplete,
             long nowMs) {}
 
@@ -61,7 +59,7 @@ final class TransactionReconciler {
         }
         if (log.isComplete) {
             for (Row row : report.rows()) {
-                if (log.find.apply(row.gid()) == null) {
+                if (!log.exists.test(row.gid())) {
                     found.add(
                             new TransactionDiscrepancy(
                                     report.service(),

@@ -6,17 +6,19 @@ import io.mainstay.common.QualifiedName;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
+import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.kernel.runtime.LeaderContext;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.Result;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.platform.Platform;
+import io.mainstay.platform.WorkerPool;
 import io.mainstay.transactions.api.BranchCaller;
+import io.mainstay.transactions.api.ClientRelay;
 import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator.Position;
-import io.mainstay.transactions.api.GlobalTransactionCoordinator.Stats;
 import io.mainstay.transactions.api.ReconciliationReport;
 import io.mainstay.transactions.api.SubmitOptions;
 import io.mainstay.transactions.api.TransactionBranch;
@@ -49,18 +51,15 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -71,8 +70,6 @@ import java.util.stream.Collectors;
 /// command → raft group of the gid → TransactionMachine → InFlightBranchCalls → BranchCaller
 ///                   ▲──────────── call results, proposed as commands ◄──────────────┘
 /// ```
-/// Writes and [#read] work on any node. [#find], [#list], [#await] and [#stats] see only the local
-/// replicas.
 ///
 /// Created before the raft groups. Call [#start] once they run, and [#onHeadsReady] once the heads
 /// have started.
@@ -82,7 +79,8 @@ final class TransactionService {
     private static final Duration PURGE_INTERVAL = Duration.ofSeconds(1);
 
     private final Platform platform;
-    private final Supplier<SlotMap> slots;
+    private final TransactionLookup lookup;
+    private final RowLockService locks;
     private final TransactionConfig config;
     private final BranchCallerRegistry callers = new BranchCallerRegistry();
     private final ReplicatedService<TransactionMachine, TransactionOutcome> service;
@@ -96,6 +94,8 @@ final class TransactionService {
     private final IntSupplier formatLevel;
     private volatile NamespaceQuota quota = NamespaceQuota.Lookup.NONE.of("transactions");
     private volatile @Nullable SnowflakeIds idGenerator;
+    private volatile @Nullable WorkerPool scanThread;
+    private volatile @Nullable ClientRelay clientRelay;
     private volatile boolean paused;
 
     /// @param slots maps the gid of a new transaction to its raft group
@@ -107,24 +107,61 @@ final class TransactionService {
             TransactionConfig config) {
         this.formatLevel = formatLevel;
         this.platform = platform;
-        this.slots = slots;
+        this.locks = new RowLockService(this, slots);
         this.jobs = new JobService(this, platform.clock());
-        this.service = TransactionGroup.newService(GroupInfo::isData, this::onChange);
-        this.groups = service.perReplica(replica -> new TransactionGroup(replica, callers));
+        this.service =
+                TransactionGroup.newService(GroupInfo::isData, this::onChange, this::runScan);
+        this.groups =
+                service.perReplica(
+                        replica ->
+                                new TransactionGroup(
+                                        replica, callers, platform.random().nextLong()));
         this.affinity = new GroupAffinity(slots, groups);
         this.config = config;
-        this.waiters = new TransactionWaiters(platform.clock(), this::lookUp);
-        this.statsCache = new TransactionStatsCache(platform.clock(), groups.values());
+        this.lookup = new TransactionLookup(service, slots, config, platform.clock());
+        this.waiters = new TransactionWaiters(platform.clock(), lookup);
+        this.statsCache =
+                new TransactionStatsCache(
+                        platform.clock(),
+                        service,
+                        groups,
+                        (id, group) ->
+                                GroupUsage.sample(
+                                        group,
+                                        discrepancyStore.localCount(id),
+                                        locks.localUsage(id)));
     }
 
-    /// Returns the services of transactions, jobs, message topics and discrepancies.
+    /// Returns the services of jobs, message topics, discrepancies, transactions and row locks.
     List<ReplicatedService<?, ?>> services() {
-        return List.of(jobs.service(), topics.service(), discrepancyStore.service(), service);
+        return List.of(
+                jobs.service(),
+                topics.service(),
+                discrepancyStore.service(),
+                service,
+                locks.service());
     }
 
     private void onChange(GlobalTransaction transaction) {
-        statsCache.onChange(transaction);
         waiters.onChange(transaction);
+    }
+
+    private void runScan(Runnable scan) {
+        WorkerPool thread = scanThread;
+        if (thread == null) {
+            scan.run();
+        } else {
+            thread.submit(scan);
+        }
+    }
+
+    void close() {
+        services().forEach(ReplicatedService::close);
+        WorkerPool thread = scanThread;
+        scanThread = null;
+        if (thread != null) {
+            thread.close();
+        }
     }
 
     /// Stops calls to branches, jobs and timeouts for the life of this process. The calls stay due
@@ -135,10 +172,21 @@ final class TransactionService {
     }
 
     /// Starts the periodic work. Call after the [#services] have started.
-    void start(ServiceRuntime runtime, int nodeId, NamespaceQuota.Lookup quotas) {
+    void start(ServiceRuntime runtime, PeerRpc rpc, NamespaceQuota.Lookup quotas) {
         quota = quotas.of("transactions");
         jobs.setQuota(quotas.of("jobs"));
-        idGenerator = new SnowflakeIds(platform.clock()::wallMs, nodeId);
+        idGenerator = new SnowflakeIds(platform.clock()::wallMs, rpc.transport().self());
+        scanThread = new WorkerPool(platform.threads(), "mainstay-tx-scans", 1);
+        clientRelay = new PeerClientRelay(rpc, this::isFinalized);
+        waiters.start(runtime.leaderCalls());
+        statsCache.serve(runtime.leaderCalls(), this::runScan);
+        runtime.every(
+                TransactionStatsCache.MAX_AGE,
+                () -> {
+                    if (isFinalized()) {
+                        statsCache.poll(runtime.leaderCalls());
+                    }
+                });
         runtime.every(TICK_INTERVAL, this::tick);
         runtime.every(PURGE_INTERVAL, this::purgeEnded);
     }
@@ -168,13 +216,20 @@ final class TransactionService {
     }
 
     private void purgeEnded() {
-        long retained = groups.values().stream().mapToLong(TransactionGroup::retainedCount).sum();
+        long retained = statsCache.retained();
         // Allow 10 % above the limit, so that not every ended transaction causes a purge command.
-        double retainedFraction =
-                retained > config.maxRetained() * 1.1
-                        ? config.maxRetained() / (double) retained
-                        : 1;
-        groups.values().forEach(group -> group.purgeEnded(retainedFraction, config.retentionMs()));
+        boolean isAboveLimit = retained > config.maxRetained() * 1.1;
+        // The counts of other nodes lag, so a group within its share could be purged twice.
+        int share = config.maxRetained() / service.dataGroups().size();
+        for (TransactionGroup group : groups.values()) {
+            long kept =
+                    isAboveLimit
+                            ? Math.max(
+                                    share,
+                                    (long) group.retainedCount() * config.maxRetained() / retained)
+                            : Integer.MAX_VALUE;
+            group.purgeEnded((int) kept, config.retentionMs());
+        }
     }
 
     String newGid() {
@@ -216,18 +271,7 @@ final class TransactionService {
     }
 
     void prepare(TransactionDraft draft, Consumer<TransactionOutcome> done) {
-        prepare(groupOf(draft.gid()), draft, done);
-    }
-
-    void prepareNew(TransactionDraft draft, Consumer<TransactionOutcome> done) {
-        prepare(slotGroup(draft.gid()), draft, done);
-    }
-
-    private void prepare(int group, TransactionDraft draft, Consumer<TransactionOutcome> done) {
-        resolve(
-                draft,
-                expanded -> begin(group, expanded, new Prepare(expanded), false, done),
-                done);
+        resolve(draft, expanded -> begin(expanded, new Prepare(expanded), false, done), done);
     }
 
     void submit(TransactionDraft draft, SubmitOptions options, Consumer<TransactionOutcome> done) {
@@ -266,16 +310,7 @@ final class TransactionService {
             Function<TransactionDraft, GlobalTransactionCommand> command,
             Consumer<TransactionOutcome> done) {
         boolean ending = draft.mode().hasRegisteredBranches();
-        resolve(
-                draft,
-                expanded ->
-                        begin(
-                                groupOf(expanded.gid()),
-                                expanded,
-                                command.apply(expanded),
-                                ending,
-                                done),
-                done);
+        resolve(draft, expanded -> begin(expanded, command.apply(expanded), ending, done), done);
     }
 
     /// Expands the topics of a new message. An existing message keeps its subscribers, even if the
@@ -302,7 +337,6 @@ final class TransactionService {
     }
 
     private void begin(
-            int group,
             TransactionDraft draft,
             GlobalTransactionCommand command,
             boolean ending,
@@ -312,25 +346,40 @@ final class TransactionService {
             done.accept(new Rejected(Reason.INVALID, problem.get()));
         } else if (!ending && statsCache.openBytes() > config.maxOpenBytes()) {
             done.accept(openBytesExceeded());
-        } else if (!ending && exceedsQuota(draft.gid())) {
-            String namespace = QualifiedName.namespaceOf(draft.gid());
-            done.accept(new Rejected(Reason.LIMIT, quota.exceededMessage(namespace)));
+        } else if (ending) {
+            propose(draft.gid(), command, true, done);
         } else {
-            propose(group, command, ending, done);
+            proposeWithinQuota(draft.gid(), command, done);
         }
     }
 
-    /// Returns whether this gid would be a new transaction beyond the quota of its namespace.
-    private boolean exceedsQuota(String gid) {
+    private void proposeWithinQuota(
+            String gid, GlobalTransactionCommand command, Consumer<TransactionOutcome> done) {
         String namespace = QualifiedName.namespaceOf(gid);
         long limit = quota.limit(namespace);
-        return limit != NamespaceQuota.UNLIMITED
-                && openCount(namespace) >= limit
-                && lookUp(gid) == null;
-    }
-
-    long openCount(String namespace) {
-        return groups.values().stream().mapToLong(group -> group.view().openCount(namespace)).sum();
+        if (limit == NamespaceQuota.UNLIMITED) {
+            propose(gid, command, false, done);
+            return;
+        }
+        var _ =
+                lookup.isNewBeyond(limit, gid)
+                        .whenComplete(
+                                (isBeyond, failure) -> {
+                                    if (failure != null) {
+                                        done.accept(
+                                                new Rejected(
+                                                        Reason.UNAVAILABLE,
+                                                        GlobalTransactionCoordinator.messageOf(
+                                                                failure)));
+                                    } else if (isBeyond) {
+                                        done.accept(
+                                                new Rejected(
+                                                        Reason.LIMIT,
+                                                        quota.exceededMessage(namespace)));
+                                    } else {
+                                        propose(gid, command, false, done);
+                                    }
+                                });
     }
 
     private Rejected openBytesExceeded() {
@@ -419,7 +468,7 @@ final class TransactionService {
 
     void read(String gid, Consumer<TransactionOutcome> done) {
         service.read(
-                groupOf(gid),
+                lookup.groupOf(gid),
                 TransactionQueries.FIND,
                 gid,
                 result -> done.accept(TransactionGroup.outcomeOf(result)));
@@ -440,16 +489,22 @@ final class TransactionService {
     }
 
     void operate(String gid, OperatorRequest request, Consumer<TransactionOutcome> done) {
-        GlobalTransaction found = lookUp(gid);
-        Optional<String> problem =
-                found == null
-                        ? Optional.empty()
-                        : TransactionValidator.validate(request, found.auditEntries().size());
-        if (problem.isPresent()) {
-            done.accept(new Rejected(Reason.INVALID, problem.get()));
-        } else {
-            propose(gid, new Operate(gid, request), true, done);
-        }
+        read(
+                gid,
+                found -> {
+                    Optional<String> problem =
+                            found instanceof Done(var current)
+                                    ? TransactionValidator.validate(
+                                            request, current.auditEntries().size())
+                                    : Optional.empty();
+                    if (found instanceof Rejected) {
+                        done.accept(found);
+                    } else if (problem.isPresent()) {
+                        done.accept(new Rejected(Reason.INVALID, problem.get()));
+                    } else {
+                        propose(gid, new Operate(gid, request), true, done);
+                    }
+                });
     }
 
     private void propose(
@@ -457,18 +512,11 @@ final class TransactionService {
             GlobalTransactionCommand command,
             boolean ending,
             Consumer<TransactionOutcome> done) {
-        if (TransactionLimits.isValidGid(QualifiedName.nameOf(gid))) {
-            propose(groupOf(gid), command, ending, done);
-        } else {
+        if (!TransactionLimits.isValidGid(QualifiedName.nameOf(gid))) {
             done.accept(new Rejected(Reason.INVALID, TransactionValidator.INVALID_GID_MESSAGE));
+            return;
         }
-    }
 
-    private void propose(
-            int group,
-            GlobalTransactionCommand command,
-            boolean ending,
-            Consumer<TransactionOutcome> done) {
         int level = TransactionCommandCodec.level(command);
         if (level >= FormatLevel.V0_3 && !isFinalized()) {
             // The raft group would reject it too, but with all other commands of its proposal.
@@ -488,104 +536,43 @@ final class TransactionService {
             return;
         }
         service.write(
-                group,
+                lookup.groupOf(gid),
                 new EncodedCommand(level, bytes, ending),
                 result -> done.accept(TransactionGroup.outcomeOf(result)));
     }
 
-    private int slotGroup(String gid) {
-        return slots.get().groupOf("", gid);
+    TransactionLookup lookup() {
+        return lookup;
     }
 
-    /// Finds the transaction's raft group. An existing transaction stays in its group when slots
-    /// move.
-    private int groupOf(String gid) {
-        int bySlot = slotGroup(gid);
-        TransactionGroup usual = groups.get(bySlot);
-        if (usual != null && usual.view().find(gid) != null) {
-            return bySlot;
-        }
-        for (var replica : service.locals()) {
-            if (replica.machine().view().find(gid) != null) {
-                return replica.id();
-            }
-        }
-        return bySlot;
+    RowLockService locks() {
+        return locks;
     }
 
-    private @Nullable GlobalTransaction lookUp(String gid) {
-        TransactionGroup bySlot = groups.get(slots.get().groupOf("", gid));
-        GlobalTransaction found = bySlot == null ? null : bySlot.view().find(gid);
-        for (var others = groups.values().iterator(); found == null && others.hasNext(); ) {
-            found = others.next().view().find(gid);
-        }
-        return found;
+    TransactionStatsCache stats() {
+        return statsCache;
     }
 
-    boolean hasAllReplicas() {
-        return service.hostsAllDataGroups();
+    ClientRelay clientRelay() {
+        return Check.present(clientRelay, "the client relay of a started node");
     }
 
-    Optional<GlobalTransaction> find(String gid) {
-        return Optional.ofNullable(lookUp(gid));
+    CompletableFuture<List<TransactionDiscrepancy>> reconcile(
+            String namespace, ReconciliationReport report) {
+        return lookup.logFor(namespace, report)
+                .thenApplyAsync(log -> TransactionReconciler.reconcile(report, log), this::runScan)
+                .thenCompose(
+                        found -> {
+                            var stored = new CompletableFuture<List<TransactionDiscrepancy>>();
+                            discrepancyStore.replace(
+                                    StoredNames.of(namespace, report.service()),
+                                    found,
+                                    () -> stored.complete(found));
+                            return stored;
+                        });
     }
 
-    List<GlobalTransaction> list(Predicate<GlobalTransaction> filter, Position before, int max) {
-        Comparator<GlobalTransaction> newestFirst =
-                Comparator.comparingLong(GlobalTransaction::createdMs)
-                        .reversed()
-                        .thenComparing(GlobalTransaction::gid);
-        // A bounded heap with the oldest match on top, so that a newer match can evict it.
-        PriorityQueue<GlobalTransaction> found = new PriorityQueue<>(newestFirst.reversed());
-        for (TransactionGroup group : groups.values()) {
-            for (GlobalTransaction each : group.view().all()) {
-                if (before.isBefore(each) && filter.test(each)) {
-                    found.add(each);
-                    if (found.size() > max) {
-                        found.remove();
-                    }
-                }
-            }
-        }
-        return found.stream().sorted(newestFirst).toList();
-    }
-
-    Stats stats() {
-        return statsCache.stats();
-    }
-
-    void reconcile(
-            String namespace,
-            ReconciliationReport report,
-            Consumer<List<TransactionDiscrepancy>> done) {
-        List<GlobalTransaction> all = new ArrayList<>();
-        groups.values().forEach(group -> all.addAll(group.view().all()));
-        // Transactions above the retention limits are purged periodically.
-        boolean isComplete =
-                service.hostsAllDataGroups()
-                        && all.size() < config.maxRetained() * 9L / 10
-                        && report.windowMs() < config.retentionMs() / 2;
-        List<TransactionDiscrepancy> found =
-                TransactionReconciler.reconcile(
-                        report,
-                        new TransactionReconciler.LogView(
-                                all.stream()
-                                        .filter(each -> QualifiedName.isIn(namespace, each.gid()))
-                                        .map(NamespaceCoordinator::toClient)
-                                        .toList(),
-                                gid -> lookUp(StoredNames.of(namespace, gid)),
-                                isComplete,
-                                platform.clock().wallMs()));
-        if (hasAllReplicas()) {
-            discrepancyStore.replace(
-                    StoredNames.of(namespace, report.service()), found, () -> done.accept(found));
-        } else {
-            // A partial comparison must not erase what a complete one has found.
-            done.accept(found);
-        }
-    }
-
-    void await(String gid, Duration max, Consumer<Optional<GlobalTransaction>> done) {
-        waiters.add(gid, max, done);
+    void await(GlobalTransaction known, Duration max, Consumer<GlobalTransaction> done) {
+        waiters.add(known, max, done);
     }
 }

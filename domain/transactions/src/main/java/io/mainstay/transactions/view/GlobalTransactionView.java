@@ -3,6 +3,7 @@ package io.mainstay.transactions.view;
 import io.mainstay.common.QualifiedName;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.TransactionLimits;
+import io.mainstay.transactions.api.TransactionStatus;
 
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -68,6 +70,9 @@ public final class GlobalTransactionView {
 
     /// Owned by the apply thread.
     private final List<Change> changes = new ArrayList<>();
+
+    private final LongAdder succeeded = new LongAdder();
+    private final LongAdder failed = new LongAdder();
 
     /// Adds a listener, which runs on the apply thread after a change is published.
     public void onChange(Consumer<GlobalTransaction> listener) {
@@ -154,6 +159,10 @@ public final class GlobalTransactionView {
             published = table;
         }
         for (Change change : changes) {
+            if (change.to.hasEnded()) {
+                (change.to.status() == TransactionStatus.SUCCEEDED ? succeeded : failed)
+                        .increment();
+            }
             listeners.forEach(listener -> listener.accept(change.to));
         }
         changes.clear();
@@ -179,6 +188,21 @@ public final class GlobalTransactionView {
     public int openCount(String namespace) {
         AtomicInteger count = published.openCounts.get(namespace);
         return count == null ? 0 : count.get();
+    }
+
+    /// Returns the number of open and retained transactions, including unpublished changes.
+    public int size() {
+        return published.byGid.size();
+    }
+
+    /// Returns how many transactions this view has published as succeeded.
+    public long succeededCount() {
+        return succeeded.sum();
+    }
+
+    /// Returns how many transactions this view has published as failed.
+    public long failedCount() {
+        return failed.sum();
     }
 
     private static Stream<GlobalTransaction> publishedOf(Collection<Holder> holders) {

@@ -89,7 +89,10 @@ final class GlobalTransactionWorkload implements SimWorkload {
     public List<StateMachine<?, ?>> machines(SimHost host, int group) {
         var service =
                 services.computeIfAbsent(
-                        host, _ -> TransactionGroup.newService(_ -> true, branches::onApplied));
+                        host,
+                        _ ->
+                                TransactionGroup.newService(
+                                        _ -> true, branches::onApplied, Runnable::run));
         return ReplicatedService.machinesFor(GroupInfo.of(group), List.of(service));
     }
 
@@ -139,7 +142,7 @@ final class GlobalTransactionWorkload implements SimWorkload {
                                     callerWrapper.apply(
                                             withWorkflows(
                                                     host, replica.id(), branches.callerFor(host))));
-                            TransactionGroup group = new TransactionGroup(replica, callers);
+                            TransactionGroup group = new TransactionGroup(replica, callers, 0);
                             if (resumesCalls) {
                                 group.resumeCalls();
                             }

@@ -54,10 +54,7 @@ class TransactionReconcilerTest {
         return TransactionReconciler.reconcile(
                         new ReconciliationReport("lb://stock", HOUR, 0, List.of(rows)),
                         new TransactionReconciler.LogView(
-                                List.of(log),
-                                gid -> gid.equals(log.gid()) ? log : null,
-                                complete,
-                                NOW))
+                                List.of(log), gid -> gid.equals(log.gid()), complete, NOW))
                 .stream()
                 .map(TransactionDiscrepancy::description)
                 .toList();

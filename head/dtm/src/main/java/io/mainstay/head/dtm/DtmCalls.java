@@ -118,18 +118,15 @@ final class DtmCalls {
                                     fields.number("last_ms", TransactionLimits.MAX_DURATION_MS),
                                     fields.number("age_ms", TransactionLimits.MAX_DURATION_MS),
                                     rows);
-                    transactions
-                            .in(request.namespace())
-                            .reconcile(
-                                    report,
-                                    request.onLoop(
-                                            found ->
-                                                    request.respond(
-                                                            Map.of(
-                                                                    "found",
-                                                                    found.stream()
-                                                                            .map(DtmCalls::fields)
-                                                                            .toList()))));
+                    request.whenRead(
+                            transactions.in(request.namespace()).reconcile(report),
+                            found ->
+                                    request.respond(
+                                            Map.of(
+                                                    "found",
+                                                    found.stream()
+                                                            .map(DtmCalls::fields)
+                                                            .toList())));
                 });
     }
 

@@ -1,9 +1,11 @@
 package io.mainstay.head.dtm;
 
 import io.mainstay.access.api.Principal;
+import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.TransactionOutcome;
 
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /// One request from a dtm client, in any protocol: identifies the client and sends exactly one
@@ -61,5 +63,21 @@ interface DtmExchange {
                     respondWithError(
                             503, "", "The outcome is unknown; retry the request: " + message);
         }
+    }
+
+    /// Calls `onRead` on this request's event loop, or responds with an error if the read fails.
+    default <T> void whenRead(CompletableFuture<T> read, Consumer<T> onRead) {
+        Consumer<Runnable> loop = onLoop(Runnable::run);
+        var _ =
+                read.whenCompleteAsync(
+                        (value, failure) -> {
+                            if (failure == null) {
+                                onRead.accept(value);
+                            } else {
+                                respondWithError(
+                                        503, "", GlobalTransactionCoordinator.messageOf(failure));
+                            }
+                        },
+                        loop::accept);
     }
 }

@@ -68,11 +68,6 @@ public final class DtmGrpcHeadFactory implements HeadFactory {
     }
 
     @Override
-    public boolean requiresDataReplica() {
-        return true;
-    }
-
-    @Override
     public Head start(HeadContext context) throws IOException {
         Messaging messaging = context.services().get(Messaging.class);
         GlobalTransactionCoordinator transactions =

@@ -92,11 +92,6 @@ public final class DtmHeadFactory implements HeadFactory {
     }
 
     @Override
-    public boolean requiresDataReplica() {
-        return true;
-    }
-
-    @Override
     public Head start(HeadContext context) throws IOException {
         GlobalTransactionCoordinator transactions =
                 context.services().get(GlobalTransactionCoordinator.class);

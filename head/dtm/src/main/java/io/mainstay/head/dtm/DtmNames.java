@@ -2,7 +2,7 @@ package io.mainstay.head.dtm;
 
 import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.BranchOperation;
-import io.mainstay.transactions.api.GlobalTransaction;
+import io.mainstay.transactions.api.TransactionFilter;
 import io.mainstay.transactions.api.TransactionMode;
 import io.mainstay.transactions.api.TransactionStatus;
 
@@ -57,9 +57,10 @@ final class DtmNames {
         };
     }
 
-    /// Whether the transaction matches the filters of `/all`. An empty filter matches everything.
-    static boolean matchesFilter(GlobalTransaction each, String status, String type) {
-        return (status.isEmpty() || of(each.status()).equals(status))
-                && (type.isEmpty() || of(each.mode()).equals(type));
+    /// Converts the filters of `/all`. An empty one matches everything.
+    static TransactionFilter filter(String status, String type) {
+        return TransactionFilter.ALL
+                .withStatus(each -> status.isEmpty() || of(each).equals(status))
+                .withMode(each -> type.isEmpty() || of(each).equals(type));
     }
 }

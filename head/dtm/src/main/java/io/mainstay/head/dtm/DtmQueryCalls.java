@@ -9,11 +9,15 @@ import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.Position;
+import io.mainstay.transactions.api.TransactionFilter;
+import io.mainstay.transactions.api.TransactionOutcome;
 
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /// The routes that operators and dtm's admin page use to query transactions.
 final class DtmQueryCalls {
@@ -40,7 +44,24 @@ final class DtmQueryCalls {
         if (gid.isEmpty()) {
             throw new InvalidDtmRequestException("no gid specified");
         }
-        Optional<GlobalTransaction> found = transactions.in(request.namespace()).find(gid);
+        find(request, gid, found -> respondWithOne(request, found));
+    }
+
+    private void find(
+            DtmHttpExchange request, String gid, Consumer<Optional<GlobalTransaction>> onRead) {
+        Consumer<TransactionOutcome> onOutcome =
+                outcome -> {
+                    if (outcome instanceof TransactionOutcome.NotFound) {
+                        onRead.accept(Optional.empty());
+                    } else {
+                        request.onOutcome(
+                                outcome, done -> onRead.accept(Optional.of(done.transaction())));
+                    }
+                };
+        transactions.in(request.namespace()).read(gid, request.onLoop(onOutcome));
+    }
+
+    private static void respondWithOne(DtmHttpExchange request, Optional<GlobalTransaction> found) {
         Map<String, Object> response = new LinkedHashMap<>();
         response.put(
                 "transaction",
@@ -57,19 +78,21 @@ final class DtmQueryCalls {
         String type = request.query("transType");
         long from = request.number("createTimeStart", 0, Long.MAX_VALUE);
         long to = request.number("createTimeEnd", Long.MAX_VALUE, Long.MAX_VALUE);
-        List<GlobalTransaction> found =
-                gid.isEmpty()
-                        ? transactions
-                                .in(request.namespace())
-                                .list(
-                                        each ->
-                                                DtmNames.matchesFilter(each, status, type)
-                                                        && each.createdMs() >= from
-                                                        && each.createdMs() <= to,
-                                        position(request.query("position")),
-                                        limit)
-                        : transactions.in(request.namespace()).find(gid).stream().toList();
-        boolean hasMore = gid.isEmpty() && !found.isEmpty() && found.size() == limit;
+        if (!gid.isEmpty()) {
+            find(request, gid, found -> respondWithPage(request, found.stream().toList(), false));
+            return;
+        }
+        TransactionFilter filter = DtmNames.filter(status, type).createdBetween(from, to);
+        request.whenRead(
+                transactions
+                        .in(request.namespace())
+                        .list(filter, position(request.query("position")), limit),
+                found ->
+                        respondWithPage(request, found, !found.isEmpty() && found.size() == limit));
+    }
+
+    private static void respondWithPage(
+            DtmHttpExchange request, List<GlobalTransaction> found, boolean hasMore) {
         Map<String, Object> response = new LinkedHashMap<>();
         response.put(
                 "transactions",
@@ -101,22 +124,47 @@ final class DtmQueryCalls {
     private void retryAll(DtmHttpExchange request) throws InvalidDtmRequestException {
         int limit = (int) request.number("limit", 100, MAX_LIMIT);
         long timeoutSeconds = request.number("timeout", -1, Integer.MAX_VALUE);
-        long afterMs =
-                timeoutSeconds < 0 ? Long.MIN_VALUE : clock.wallMs() + timeoutSeconds * 1_000;
-        List<GlobalTransaction> stalled =
-                transactions
-                        .in(request.namespace())
-                        .list(
-                                each -> each.isStalled() && each.dueMs() > afterMs,
-                                Position.START,
-                                limit + 1);
+        TransactionFilter filter = TransactionFilter.ALL.withState(TransactionFilter.State.STALLED);
+        if (timeoutSeconds >= 0) {
+            filter = filter.dueAfter(clock.wallMs() + timeoutSeconds * 1_000);
+        }
+        GlobalTransactionCoordinator own = transactions.in(request.namespace());
         OperatorRequest retry =
                 new OperatorRequest(
                         OperatorAction.RETRY, "", request.principal().displayName(), "");
-        int count = Math.min(limit, stalled.size());
-        for (GlobalTransaction each : stalled.subList(0, count)) {
-            transactions.in(request.namespace()).operate(each.gid(), retry, _ -> {});
+        request.whenRead(
+                own.list(filter, Position.START, limit + 1),
+                stalled ->
+                        request.whenRead(
+                                operateOnAll(
+                                        own,
+                                        stalled.subList(0, Math.min(limit, stalled.size())),
+                                        retry),
+                                count ->
+                                        request.respond(
+                                                Map.of(
+                                                        "succeed_count",
+                                                        count,
+                                                        "has_remaining",
+                                                        stalled.size() > count))));
+    }
+
+    /// Returns the number of transactions that the request has reached.
+    private static CompletableFuture<Integer> operateOnAll(
+            GlobalTransactionCoordinator own, List<GlobalTransaction> all, OperatorRequest action) {
+        CompletableFuture<Integer> count = CompletableFuture.completedFuture(0);
+        for (GlobalTransaction each : all) {
+            CompletableFuture<TransactionOutcome> result = new CompletableFuture<>();
+            own.operate(each.gid(), action, result::complete);
+            count =
+                    count.thenCombine(
+                            result,
+                            (sum, outcome) ->
+                                    outcome instanceof TransactionOutcome.Rejected
+                                                    || outcome instanceof TransactionOutcome.Unknown
+                                            ? sum
+                                            : sum + 1);
         }
-        request.respond(Map.of("succeed_count", count, "has_remaining", stalled.size() > limit));
+        return count;
     }
 }

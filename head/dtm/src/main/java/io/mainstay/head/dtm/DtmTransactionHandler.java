@@ -9,7 +9,6 @@ import io.mainstay.transactions.api.TransactionStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /// Handles transaction requests for all of dtm's protocols. Each request arrives as the JSON of
 /// dtm's HTTP API.
@@ -117,15 +116,21 @@ final class DtmTransactionHandler {
                         exchange.onLoop(
                                 outcome ->
                                         exchange.onOutcome(
-                                                outcome, _ -> onSubmitted(exchange, request))));
+                                                outcome,
+                                                done ->
+                                                        onSubmitted(
+                                                                exchange,
+                                                                request,
+                                                                done.transaction()))));
     }
 
-    private void onSubmitted(DtmExchange exchange, DtmTransactionRequest request) {
+    private void onSubmitted(
+            DtmExchange exchange, DtmTransactionRequest request, GlobalTransaction submitted) {
         if (request.waitsForResult()) {
             transactions
                     .in(exchange.namespace())
                     .await(
-                            request.draft().gid(),
+                            submitted,
                             MAX_WAIT,
                             exchange.onLoop(current -> respondWithResult(exchange, current)));
         } else {
@@ -133,14 +138,13 @@ final class DtmTransactionHandler {
         }
     }
 
-    private static void respondWithResult(
-            DtmExchange exchange, Optional<GlobalTransaction> current) {
-        if (current.isEmpty() || current.get().status() == TransactionStatus.SUCCEEDED) {
+    private static void respondWithResult(DtmExchange exchange, GlobalTransaction current) {
+        if (current.status() == TransactionStatus.SUCCEEDED) {
             exchange.succeed();
-        } else if (current.get().status() == TransactionStatus.FAILED) {
-            exchange.fail(current.get().reason());
+        } else if (current.status() == TransactionStatus.FAILED) {
+            exchange.fail(current.reason());
         } else {
-            exchange.ongoing("The transaction is still in progress: " + current.get().problem());
+            exchange.ongoing("The transaction is still in progress: " + current.problem());
         }
     }
 
@@ -157,29 +161,29 @@ final class DtmTransactionHandler {
                                 outcome ->
                                         exchange.onOutcome(
                                                 outcome,
-                                                _ -> {
+                                                done -> {
                                                     if (waitsForResult) {
-                                                        awaitRollback(exchange, gid);
+                                                        awaitRollback(exchange, done.transaction());
                                                     } else {
                                                         exchange.succeed();
                                                     }
                                                 })));
     }
 
-    private void awaitRollback(DtmExchange exchange, String gid) {
+    private void awaitRollback(DtmExchange exchange, GlobalTransaction aborted) {
         transactions
                 .in(exchange.namespace())
                 .await(
-                        gid,
+                        aborted,
                         MAX_WAIT,
                         exchange.onLoop(
                                 current -> {
-                                    if (current.isEmpty() || current.get().hasEnded()) {
+                                    if (current.hasEnded()) {
                                         exchange.succeed();
                                     } else {
                                         exchange.ongoing(
                                                 "The transaction is still in progress: "
-                                                        + current.get().problem());
+                                                        + current.problem());
                                     }
                                 }));
     }

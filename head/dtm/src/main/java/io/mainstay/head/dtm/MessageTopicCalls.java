@@ -17,6 +17,7 @@ import tools.jackson.databind.json.JsonMapper;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /// The routes for message topics. dtm stores topics in a key-value table and exposes them that way:
@@ -138,23 +139,30 @@ final class MessageTopicCalls {
 
     private void query(DtmHttpExchange request) throws InvalidDtmRequestException {
         String key = request.query("key");
-        request.respond(
-                Map.of(
-                        "kv",
-                        topicsInCategory(request).stream()
-                                .filter(topic -> key.isEmpty() || topic.name().equals(key))
-                                .map(MessageTopicCalls::row)
-                                .toList()));
+        request.whenRead(
+                topicsInCategory(request),
+                all -> {
+                    var found =
+                            all.stream().filter(topic -> key.isEmpty() || topic.name().equals(key));
+                    request.respond(Map.of("kv", found.map(MessageTopicCalls::row).toList()));
+                });
     }
 
     private void scan(DtmHttpExchange request) throws InvalidDtmRequestException {
         String after = request.query("position");
         int limit = (int) request.number("limit", 100, MAX_LIMIT);
+        request.whenRead(
+                topicsInCategory(request), all -> respondWithPage(request, all, after, limit));
+    }
+
+    private static void respondWithPage(
+            DtmHttpExchange request, List<MessageTopic> all, String after, int limit) {
         List<MessageTopic> page =
-                topicsInCategory(request).stream()
+                all.stream()
                         .filter(topic -> topic.name().compareTo(after) > 0)
                         .limit(limit)
                         .toList();
+
         Map<String, Object> response = new LinkedHashMap<>();
         response.put("kv", page.stream().map(MessageTopicCalls::row).toList());
         response.put(
@@ -163,10 +171,12 @@ final class MessageTopicCalls {
         request.respond(response);
     }
 
-    private List<MessageTopic> topicsInCategory(DtmHttpExchange request)
+    private CompletableFuture<List<MessageTopic>> topicsInCategory(DtmHttpExchange request)
             throws InvalidDtmRequestException {
         String category = request.query("cat");
-        return category.isEmpty() || category.equals(CATEGORY) ? topics(request).all() : List.of();
+        return category.isEmpty() || category.equals(CATEGORY)
+                ? topics(request).all()
+                : CompletableFuture.completedFuture(List.of());
     }
 
     private static Map<String, Object> row(MessageTopic topic) {

@@ -87,8 +87,7 @@ final class BranchRegistrar {
                     switch (outcome) {
                         case Granted(List<String> newlyLocked) ->
                                 add(request, client, newlyLocked, done);
-                        case Locked conflict ->
-                                done.accept(lockConflict(conflict, request, client));
+                        case Locked conflict -> onLockConflict(conflict, request, client, done);
                         case Unavailable(String message) ->
                                 done.accept(
                                         SeataResponses.branchRejected(
@@ -98,14 +97,26 @@ final class BranchRegistrar {
     }
 
     /// A client that retries with its local locks held would block the owner's rollback.
-    private byte[] lockConflict(
-            Locked conflict, SeataRequest.BranchRegister request, SeataClient client) {
-        boolean failFast =
-                MANUAL_COMMIT.matcher(request.data()).find()
-                        && transactions
-                                .find(conflict.gid())
-                                .filter(owner -> owner.status() == TransactionStatus.ABORTING)
-                                .isPresent();
+    private void onLockConflict(
+            Locked conflict,
+            SeataRequest.BranchRegister request,
+            SeataClient client,
+            Consumer<byte[]> done) {
+        if (!MANUAL_COMMIT.matcher(request.data()).find()) {
+            done.accept(lockConflict(conflict, client, false));
+            return;
+        }
+        transactions.read(
+                conflict.gid(),
+                outcome -> {
+                    boolean isRollingBack =
+                            outcome instanceof TransactionOutcome.Done(var owner)
+                                    && owner.status() == TransactionStatus.ABORTING;
+                    done.accept(lockConflict(conflict, client, isRollingBack));
+                });
+    }
+
+    private static byte[] lockConflict(Locked conflict, SeataClient client, boolean failFast) {
         return SeataResponses.branchRejected(
                 "Row %s is locked by transaction %s".formatted(conflict.row(), conflict.gid()),
                 failFast
@@ -141,13 +152,16 @@ final class BranchRegistrar {
                                     instanceof TransactionOutcome.Conflict(var transaction, var _)
                             && transaction.branch(id).isPresent()) {
                         add(request, client, newlyLocked, done);
-                    } else {
+                    } else if (newlyLocked.isEmpty()
+                            || outcome instanceof TransactionOutcome.Unknown) {
                         // After an unknown outcome the branch may exist, and needs its rows.
-                        if (!newlyLocked.isEmpty()
-                                && !(outcome instanceof TransactionOutcome.Unknown)) {
-                            locks.release(request.resource(), request.xid(), newlyLocked);
-                        }
                         done.accept(rejected(outcome));
+                    } else {
+                        locks.release(
+                                request.resource(),
+                                request.xid(),
+                                newlyLocked,
+                                () -> done.accept(rejected(outcome)));
                     }
                 });
     }

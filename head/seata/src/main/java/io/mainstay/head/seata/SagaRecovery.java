@@ -101,7 +101,7 @@ final class SagaRecovery {
                     }
                 };
         transactions
-                .find(xid)
+                .findLocal(xid)
                 .ifPresentOrElse(
                         transaction -> onRead.accept(new TransactionOutcome.Done(transaction)),
                         () -> transactions.read(xid, onRead));
@@ -152,7 +152,7 @@ final class SagaRecovery {
     boolean hasNothingToCompensate(BranchCall call) {
         return call.op() == BranchOperation.ROLLBACK
                 && transactions
-                        .find(call.gid())
+                        .findLocal(call.gid())
                         .filter(transaction -> transaction.reason().equals(FAILED))
                         .isPresent();
     }
@@ -162,7 +162,7 @@ final class SagaRecovery {
         if (call.op() == BranchOperation.COMMIT) {
             return "CommitRetrying";
         }
-        return transactions.find(call.gid()).filter(GlobalTransaction::hasTimedOut).isPresent()
+        return transactions.findLocal(call.gid()).filter(GlobalTransaction::hasTimedOut).isPresent()
                 ? AFTER_TIMEOUT
                 : "RollbackRetrying";
     }
@@ -171,7 +171,7 @@ final class SagaRecovery {
     /// the call is retried and gets the same response.
     void onResponse(BranchCall call, SeataBranchResponse response, Runnable done) {
         TransactionStatus status = newDirection(call.op(), response.status());
-        GlobalTransaction saga = transactions.find(call.gid()).orElse(null);
+        GlobalTransaction saga = transactions.findLocal(call.gid()).orElse(null);
         if (status == null || saga == null) {
             done.run();
         } else {

@@ -4,6 +4,7 @@ import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchCaller;
 import io.mainstay.transactions.api.BranchOperation;
 import io.mainstay.transactions.api.CallResult;
+import io.mainstay.transactions.api.ClientRelay;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.TransactionBranch;
@@ -16,7 +17,7 @@ import java.util.function.Consumer;
 /// Sends branch commits and rollbacks to an application that has registered the branch's resource.
 record SeataBranchCaller(
         GlobalTransactionCoordinator transactions,
-        SeataResourceRegistry resources,
+        ResourceManagerLocator locator,
         SagaRecovery sagas,
         UnknownXaBranchTracker unknown)
         implements BranchCaller {
@@ -51,16 +52,24 @@ record SeataBranchCaller(
             done.accept(CallResult.SUCCESS);
             return;
         }
-        List<SeataConnection> found = resources.find(target);
+        String data = isEngine ? sagas.applicationData(call) : call.payload();
+        locator.find(call, target, found -> callAny(found, call, target, data, done));
+    }
+
+    private void callAny(
+            List<ResourceManager> found,
+            BranchCall call,
+            SeataBranchTarget target,
+            String data,
+            Consumer<CallResult> done) {
         if (target.type() == SeataBranchType.XA && call.payload().equals(ENDED_IN_PHASE_ONE)) {
             // Never committed, because it was reported as failed. One rollback covers a prepare
             // whose response was lost; usually the database knows no such branch.
             if (found.isEmpty()) {
                 done.accept(CallResult.SUCCESS);
             } else {
-                byte[] rollback = request(BranchOperation.ROLLBACK, call, target, "");
-                found.getFirst()
-                        .sendBranchRequest(rollback, call, _ -> done.accept(CallResult.SUCCESS));
+                ClientRelay.Request rollback = request(BranchOperation.ROLLBACK, call, target, "");
+                found.getFirst().sendBranchRequest(rollback, _ -> done.accept(CallResult.SUCCESS));
             }
             return;
         }
@@ -74,18 +83,17 @@ record SeataBranchCaller(
                                             .formatted(target.application(), target.resource())));
             return;
         }
-        String data = isEngine ? sagas.applicationData(call) : call.payload();
+
         send(
                 found,
                 request(call.op(), call, target, data),
-                call,
                 response -> {
                     CallResult result =
                             response.isUnknownXaBranch()
                                             && hasWaitedForXaBranch(call, target, found)
                                     ? CallResult.SUCCESS
                                     : response.result(target.type(), call.op());
-                    if (isEngine) {
+                    if (call.branch().equals(TransactionBranch.ENGINE_ID)) {
                         sagas.onResponse(call, response, () -> done.accept(result));
                     } else {
                         done.accept(result);
@@ -93,37 +101,44 @@ record SeataBranchCaller(
                 });
     }
 
-    private static byte[] request(
+    private static ClientRelay.Request request(
             BranchOperation op, BranchCall call, SeataBranchTarget target, String data) {
-        return new SeataFields.Writer(
-                        op == BranchOperation.COMMIT
-                                ? SeataMessageType.BRANCH_COMMIT
-                                : SeataMessageType.BRANCH_ROLLBACK)
-                .string(call.gid())
-                .number(Long.parseLong(call.branch()), Long.BYTES)
-                .number(target.type().number(), 1)
-                .string(target.resource())
-                .longString(data)
-                .toByteArray();
+        byte[] body =
+                new SeataFields.Writer(
+                                op == BranchOperation.COMMIT
+                                        ? SeataMessageType.BRANCH_COMMIT
+                                        : SeataMessageType.BRANCH_ROLLBACK)
+                        .string(call.gid())
+                        .number(Long.parseLong(call.branch()), Long.BYTES)
+                        .number(target.type().number(), 1)
+                        .string(target.resource())
+                        .longString(data)
+                        .toByteArray();
+        return new ClientRelay.Request(
+                new ClientRelay.Resource(call.namespace(), target.resource()),
+                call.gid() + " " + call.branch() + " " + call.op(),
+                call.attempt(),
+                call.requestMs(),
+                body);
     }
 
     /// Whether an XA branch that no connected instance knows counts as ended.
     ///
-    /// An instance that is not connected to this node may still hold the prepared branch. The
+    /// An instance that is not connected to any node may still hold the prepared branch. The
     /// deadline is Seata's, extended after an outage so that this instance can reconnect.
     private boolean hasWaitedForXaBranch(
-            BranchCall call, SeataBranchTarget target, List<SeataConnection> asked) {
+            BranchCall call, SeataBranchTarget target, List<ResourceManager> asked) {
         if (call.op() == BranchOperation.ROLLBACK && target.client().isEmpty()) {
             // Format level 4 cannot store that a branch failed in phase one, which is the usual
             // cause. The earlier branches keep their rows locked during this wait.
             return call.attempt() >= UNREPORTED_ROLLBACK_ATTEMPTS;
         }
         // Ending a commit early would lose it, so every long gap restarts its wait.
-        List<SeataConnection> connections =
+        List<ResourceManager> connections =
                 call.op() == BranchOperation.ROLLBACK ? asked : List.of();
         return unknown.recordUnknown(call.gid(), call.branch(), connections)
                 && transactions
-                        .find(call.gid())
+                        .findLocal(call.gid())
                         .filter(SeataBranchCaller::isPastXaDeadline)
                         .isPresent();
     }
@@ -138,18 +153,16 @@ record SeataBranchCaller(
     /// unknown. MySQL and MariaDB show a prepared branch only to the connection that still holds
     /// it.
     private static void send(
-            List<SeataConnection> instances,
-            byte[] body,
-            BranchCall call,
+            List<ResourceManager> instances,
+            ClientRelay.Request request,
             Consumer<SeataBranchResponse> done) {
         instances
                 .getFirst()
                 .sendBranchRequest(
-                        body,
-                        call,
+                        request,
                         response -> {
                             if (response.isUnknownXaBranch() && instances.size() > 1) {
-                                send(instances.subList(1, instances.size()), body, call, done);
+                                send(instances.subList(1, instances.size()), request, done);
                             } else {
                                 done.accept(response);
                             }

@@ -168,7 +168,7 @@ final class SeataCalls {
                         transactions.newNumbers(GlobalTransactionCoordinator.GID_CANDIDATES));
         TransactionDraft draft =
                 draft(xid, Math.max(1, begin.timeoutMs()), begin.name(), client.application());
-        transactions.prepareNew(
+        transactions.prepare(
                 SagaRecovery.isSaga(begin.name()) ? sagas.withEngine(draft, client) : draft,
                 outcome ->
                         done.accept(
@@ -284,28 +284,19 @@ final class SeataCalls {
             done.accept(
                     SeataResponses.globalStatus(SeataMessageType.COMMIT, GlobalStatus.COMMITTED));
         } else {
-            awaitEnd(SeataMessageType.COMMIT, transaction.gid(), done);
+            awaitEnd(SeataMessageType.COMMIT, transaction, done);
         }
     }
 
-    private void awaitEnd(int type, String xid, Consumer<byte[]> done) {
+    private void awaitEnd(int type, GlobalTransaction decided, Consumer<byte[]> done) {
         transactions.await(
-                xid,
+                decided,
                 MAX_WAIT,
-                found -> {
-                    found.filter(transaction -> transaction.status() == TransactionStatus.FAILED)
-                            .ifPresent(this::releaseLocks);
-                    done.accept(
-                            SeataResponses.globalStatus(
-                                    type,
-                                    found.map(
-                                                    transaction ->
-                                                            GlobalStatus.of(
-                                                                    transaction,
-                                                                    type
-                                                                            == SeataMessageType
-                                                                                    .COMMIT))
-                                            .orElse(GlobalStatus.FINISHED)));
+                latest -> {
+                    if (latest.status() == TransactionStatus.FAILED) {
+                        releaseLocks(latest);
+                    }
+                    done.accept(status(type, new TransactionOutcome.Done(latest)));
                 });
     }
 
@@ -322,7 +313,7 @@ final class SeataCalls {
                 atBranches++;
                 if (!databases.contains(target.resource())) {
                     databases.add(target.resource());
-                    locks.release(target.resource(), owner.gid(), List.of());
+                    locks.release(target.resource(), owner.gid(), List.of(), () -> {});
                 }
             }
         }
@@ -334,8 +325,8 @@ final class SeataCalls {
                 client,
                 callback -> transactions.abort(xid, "rolled back by the application", callback),
                 outcome -> {
-                    if (outcome instanceof TransactionOutcome.Done) {
-                        awaitEnd(SeataMessageType.ROLLBACK, xid, done);
+                    if (outcome instanceof TransactionOutcome.Done(var transaction)) {
+                        awaitEnd(SeataMessageType.ROLLBACK, transaction, done);
                     } else {
                         done.accept(status(SeataMessageType.ROLLBACK, outcome));
                     }

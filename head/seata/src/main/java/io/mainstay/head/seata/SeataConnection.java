@@ -3,7 +3,7 @@ package io.mainstay.head.seata;
 import io.mainstay.common.NamespaceName;
 import io.mainstay.head.tcp.TcpConnection;
 import io.mainstay.head.tcp.TcpServer;
-import io.mainstay.transactions.api.BranchCall;
+import io.mainstay.transactions.api.ClientRelay;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -25,7 +25,8 @@ import java.util.function.Consumer;
 
 /// One connection of a Seata client: handles its requests, and sends it branch commits and
 /// rollbacks. Confined to its event loop, except for [#sendBranchRequest].
-final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpConnection {
+final class SeataConnection extends LengthFieldBasedFrameDecoder
+        implements TcpConnection, ResourceManager {
 
     private static final Logger LOG = LoggerFactory.getLogger(SeataConnection.class);
 
@@ -129,13 +130,15 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
     }
 
     /// Returns the client's application id, once it has registered.
-    String application() {
+    @Override
+    public String application() {
         SeataClient registeredClient = client;
         return registeredClient == null ? "" : registeredClient.application();
     }
 
     /// Returns `host:port` of the client, once it has registered.
-    String address() {
+    @Override
+    public String address() {
         SeataClient registeredClient = client;
         return registeredClient == null ? "" : registeredClient.address();
     }
@@ -355,19 +358,19 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
     /// Sends a branch commit or rollback to the application. Any thread.
     ///
     /// @param body the encoded request
-    void sendBranchRequest(byte[] body, BranchCall call, Consumer<SeataBranchResponse> done) {
+    @Override
+    public void sendBranchRequest(ClientRelay.Request call, Consumer<SeataBranchResponse> done) {
         ChannelHandlerContext current = context;
         if (current == null || current.executor().isShuttingDown()) {
             done.accept(SeataBranchResponse.none("the connection is closed"));
         } else {
-            current.executor().execute(() -> sendBranchRequest(current, body, call, done));
+            current.executor().execute(() -> sendBranchRequest(current, call, done));
         }
     }
 
     private void sendBranchRequest(
             ChannelHandlerContext current,
-            byte[] body,
-            BranchCall call,
+            ClientRelay.Request call,
             Consumer<SeataBranchResponse> done) {
         boolean isRevoked = current.channel().isActive() && login.isRevoked();
         if (isRevoked) {
@@ -377,14 +380,14 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
             done.accept(SeataBranchResponse.none("the connection is closed"));
             return;
         }
-        String key = call.gid() + " " + call.branch() + " " + call.op();
+        String key = call.key();
         int id = call.attempt() == 1 ? 0 : findPendingId(key);
         PendingBranchRequest request = pendingRequests.get(id);
         if (request == null) {
             id = ++lastId;
             request = new PendingBranchRequest(key);
             pendingRequests.put(id, request);
-            write(new SeataFrame(SeataFrame.REQUEST, SeataFrame.SEATA, (byte) 0, id, body));
+            write(new SeataFrame(SeataFrame.REQUEST, SeataFrame.SEATA, (byte) 0, id, call.body()));
         }
         request.awaitResponse(call.attempt(), done);
         if (request.isComplete()) {
@@ -395,7 +398,7 @@ final class SeataConnection extends LengthFieldBasedFrameDecoder implements TcpC
                     current.executor()
                             .schedule(
                                     () -> onTimeout(current, pending, call.attempt()),
-                                    call.requestMs(),
+                                    call.timeoutMs(),
                                     TimeUnit.MILLISECONDS));
         }
     }

@@ -64,11 +64,6 @@ public final class SeataHeadFactory implements HeadFactory {
     }
 
     @Override
-    public boolean requiresDataReplica() {
-        return true;
-    }
-
-    @Override
     public boolean toleratesPortConflict() {
         return true;
     }
@@ -89,6 +84,7 @@ public final class SeataHeadFactory implements HeadFactory {
                         settings.intValue(SeataSettings.UNDO_LOG_DAYS),
                         interval);
         transactions.registerCaller(SeataBranchTarget.SCHEME, namespaces);
+        transactions.clientRelay().serve(namespaces);
         SeataAddress advertised = SeataAddress.parse(settings.text(SeataSettings.ADVERTISED_HOST));
         TcpServer<SeataConnection> server =
                 new TcpServer<>(

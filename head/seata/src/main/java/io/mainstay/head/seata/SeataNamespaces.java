@@ -5,10 +5,12 @@ import io.mainstay.platform.Clock;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchCaller;
 import io.mainstay.transactions.api.CallResult;
+import io.mainstay.transactions.api.ClientRelay;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.RowLocks;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,7 +18,7 @@ import java.util.function.Consumer;
 
 /// Keeps the request handlers and the registered resources of each namespace apart, and sends each
 /// branch commit or rollback to the connections of its transaction's namespace. Thread-safe.
-final class SeataNamespaces implements BranchCaller {
+final class SeataNamespaces implements BranchCaller, ClientRelay.Connections {
 
     /// What the connections of one namespace share.
     record Scope(
@@ -58,7 +60,10 @@ final class SeataNamespaces implements BranchCaller {
                 new SeataCalls(own, locks.in(namespace), clock, sagas),
                 resources,
                 new SeataBranchCaller(
-                        own, resources, sagas, new UnknownXaBranchTracker(clock::nanoTime)),
+                        own,
+                        new ResourceManagerLocator(resources, own.clientRelay()),
+                        sagas,
+                        new UnknownXaBranchTracker(clock::nanoTime)),
                 new UndoLogCleaner(resources, own, clock, undoLogDays, undoLogInterval));
     }
 
@@ -75,5 +80,38 @@ final class SeataNamespaces implements BranchCaller {
     @Override
     public void call(BranchCall call, Consumer<CallResult> done) {
         in(call.namespace()).caller().call(call, done);
+    }
+
+    @Override
+    public List<ClientRelay.Client> find(ClientRelay.Resource resource) {
+        return connections(resource).stream().map(SeataNamespaces::clientOf).toList();
+    }
+
+    @Override
+    public void send(
+            ClientRelay.Client client,
+            ClientRelay.Request request,
+            Consumer<ClientRelay.Response> done) {
+        for (SeataConnection connection : connections(request.resource())) {
+            if (clientOf(connection).equals(client)) {
+                connection.sendBranchRequest(
+                        request,
+                        response ->
+                                done.accept(
+                                        new ClientRelay.Response(
+                                                response.status(), response.problem())));
+                return;
+            }
+        }
+        done.accept(new ClientRelay.Response(0, "the connection is closed"));
+    }
+
+    private List<SeataConnection> connections(ClientRelay.Resource resource) {
+        Scope scope = scopes.get(resource.namespace());
+        return scope == null ? List.of() : scope.resources().connections(resource.name());
+    }
+
+    private static ClientRelay.Client clientOf(SeataConnection connection) {
+        return new ClientRelay.Client(connection.application(), connection.address());
     }
 }

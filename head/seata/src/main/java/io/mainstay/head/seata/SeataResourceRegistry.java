@@ -44,12 +44,15 @@ final class SeataResourceRegistry {
         return Set.copyOf(byName.keySet());
     }
 
-    /// Returns the connections that may commit or roll back a branch: first the one that registered
+    List<SeataConnection> connections(String resource) {
+        return byName.getOrDefault(resource, List.of());
+    }
+
+    /// Selects the connections that may commit or roll back a branch: first the one that registered
     /// it, then others from the same host, then the rest, as in Seata. The instance that ran phase
     /// one may hold state in memory that phase two needs. Equal candidates are used round robin.
-    List<SeataConnection> find(SeataBranchTarget target) {
-        List<SeataConnection> all = byName.getOrDefault(target.resource(), List.of());
-        List<SeataConnection> found = new ArrayList<>(all);
+    <T extends ResourceManager> List<T> rank(SeataBranchTarget target, List<T> all) {
+        List<T> found = new ArrayList<>(all);
         found.removeIf(each -> !each.application().equals(target.application()));
         if (found.isEmpty() && target.allowsOtherApplications()) {
             found.addAll(all);

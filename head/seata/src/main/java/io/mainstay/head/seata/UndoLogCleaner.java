@@ -45,20 +45,26 @@ final class UndoLogCleaner {
                 long first = now + Math.min(FIRST_DELAY.toNanos(), intervalNanos);
                 if (now - dueNanos.computeIfAbsent(name, _ -> first) >= 0) {
                     dueNanos.put(name, now + intervalNanos);
-                    clean(name);
+                    // Nothing is deleted unless every raft group has reported its oldest
+                    // transaction.
+                    var _ = transactions.oldestOpenMs().thenAccept(ageMs -> clean(name, ageMs));
                 }
             }
         }
     }
 
-    private void clean(String database) {
+    private void clean(String database, long oldestOpenMs) {
         byte[] body =
                 new SeataFields.Writer(SeataMessageType.DELETE_UNDO_LOG)
                         .number(SeataBranchType.AT.number(), 1)
                         .string(database)
-                        .number(days(keepDays, transactions.stats().oldestMs()), Short.BYTES)
+                        .number(days(keepDays, oldestOpenMs), Short.BYTES)
                         .toByteArray();
-        resources.find(new SeataBranchTarget(SeataBranchType.AT, "", database)).stream()
+        resources
+                .rank(
+                        new SeataBranchTarget(SeataBranchType.AT, "", database),
+                        resources.connections(database))
+                .stream()
                 .findFirst()
                 .ifPresent(connection -> connection.sendOneWay(body));
     }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/// Tracks how long the instances connected to this node have reported an XA branch as unknown.
+/// Tracks how long the connected instances have reported an XA branch as unknown.
 /// Thread-safe.
 ///
 /// After an outage a transaction can be past its deadline at the first response. The instance that

@@ -15,7 +15,6 @@ import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.ChangedJson;
 import io.mainstay.head.http.router.ListPager;
 import io.mainstay.head.http.router.ResponseType;
-import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.vertx.core.http.HttpMethod;
 
 import org.jspecify.annotations.Nullable;
@@ -27,7 +26,6 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -185,39 +183,41 @@ final class NamespaceCalls {
         if (!requireExisting(request)) {
             return;
         }
-        if (!usage.isComplete()) {
-            request.respondError(
-                    503,
-                    "UNAVAILABLE",
-                    "cannot check that the namespace is empty: this node has no data replicas",
-                    "Use a node that has them; 'mainstay cluster status --groups' lists them.");
-            return;
-        }
         String name = request.pathParam(0);
-        Consumer<Optional<Map<String, Long>>> next =
-                request.onLoop(
-                        counts ->
-                                counts.ifPresentOrElse(
-                                        known -> removeIfEmpty(request, name, known),
-                                        () ->
-                                                request.respondError(
-                                                        503,
-                                                        "UNAVAILABLE",
-                                                        ConsumerGroupAdmin.UNAVAILABLE,
-                                                        "a retry of the same request")));
-        usage.of(name).handle((counts, _) -> Optional.ofNullable(counts)).thenAccept(next);
+        Consumer<Runnable> loop = request.onLoop(Runnable::run);
+        var _ =
+                usage.of(name)
+                        .thenCombine(usage.hasTransactions(name), NamespaceCalls::describeData)
+                        .whenCompleteAsync(
+                                (data, failure) -> {
+                                    if (failure == null) {
+                                        removeIfEmpty(request, name, data);
+                                    } else {
+                                        request.respondError(
+                                                503,
+                                                "UNAVAILABLE",
+                                                "cannot check that the namespace is empty: a raft group is unavailable",
+                                                "a retry of the same request");
+                                    }
+                                },
+                                loop::accept);
     }
 
-    private void removeIfEmpty(AdminRequest request, String name, Map<String, Long> counts) {
+    /// Returns an empty string for an empty namespace.
+    private static String describeData(Map<String, Long> counts, boolean hasTransactions) {
         String data =
                 counts.entrySet().stream()
                         .filter(count -> count.getValue() > 0)
                         .map(count -> count.getKey() + ": " + count.getValue())
                         .collect(Collectors.joining(", "));
-        if (data.isEmpty() && usage.hasTransactions(name)) {
+        if (data.isEmpty() && hasTransactions) {
             // A new namespace of this name would show them, and ignore a submit with their gids.
             data = "ended transactions, until transactions.keep-ms has passed";
         }
+        return data;
+    }
+
+    private void removeIfEmpty(AdminRequest request, String name, String data) {
         // The domain rejects `default`, whatever it contains.
         if (data.isEmpty() || name.equals(NamespaceName.DEFAULT)) {
             access.removeNamespace(

@@ -13,6 +13,7 @@ import io.mainstay.topics.namespace.TopicNamespace;
 import io.mainstay.topics.namespace.TopicNamespaces;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.Position;
+import io.mainstay.transactions.api.TransactionFilter;
 
 import java.util.List;
 import java.util.Map;
@@ -28,38 +29,45 @@ final class NamespaceUsage {
         this.context = context;
     }
 
-    /// Returns the counts by kind. A kind with a quota has that quota's name. Fails while a group
-    /// coordinator is unavailable.
+    /// Returns the counts by kind. A kind with a quota has that quota's name. Fails while a data
+    /// group is unavailable.
     CompletableFuture<Map<String, Long>> of(String namespace) {
-        Map<String, Long> usage = withoutGroups(namespace);
+        Map<String, CompletableFuture<? extends Number>> counts = new TreeMap<>();
         TopicNamespaces topics = context.find(TopicNamespaces.class);
-        if (topics == null) {
-            return CompletableFuture.completedFuture(usage);
+        if (topics != null) {
+            counts.put(
+                    Quota.CONSUMER_GROUPS.externalName(),
+                    topics.in(namespace).groups().admin().list().thenApply(List::size));
         }
-        return topics.in(namespace)
-                .groups()
-                .admin()
-                .list()
+        GlobalTransactionCoordinator transactions =
+                context.find(GlobalTransactionCoordinator.class);
+        if (transactions != null) {
+            GlobalTransactionCoordinator own = transactions.in(namespace);
+            counts.put(Quota.TRANSACTIONS.externalName(), own.openCount());
+            counts.put(Quota.JOBS.externalName(), own.jobs().all().thenApply(List::size));
+            counts.put("dtm-topics", own.topics().all().thenApply(List::size));
+        }
+        Map<String, Long> usage = withoutGroups(namespace);
+        return CompletableFuture.allOf(counts.values().toArray(CompletableFuture<?>[]::new))
                 .thenApply(
-                        groups -> {
-                            usage.put(Quota.CONSUMER_GROUPS.externalName(), (long) groups.size());
+                        _ -> {
+                            counts.forEach(
+                                    (kind, count) ->
+                                            usage.put(kind, count.resultNow().longValue()));
                             return usage;
                         });
     }
 
-    /// Returns false on a node without data replicas, which cannot count transactions and jobs.
-    boolean isComplete() {
+    /// Returns whether a transaction of the namespace is retained, even one that has ended.
+    CompletableFuture<Boolean> hasTransactions(String namespace) {
         GlobalTransactionCoordinator transactions =
                 context.find(GlobalTransactionCoordinator.class);
-        return transactions == null || transactions.hasAllReplicas();
-    }
-
-    /// Returns whether the node retains a transaction of the namespace, even one that has ended.
-    boolean hasTransactions(String namespace) {
-        GlobalTransactionCoordinator transactions =
-                context.find(GlobalTransactionCoordinator.class);
-        return transactions != null
-                && !transactions.in(namespace).list(_ -> true, Position.START, 1).isEmpty();
+        return transactions == null
+                ? CompletableFuture.completedFuture(false)
+                : transactions
+                        .in(namespace)
+                        .list(TransactionFilter.ALL, Position.START, 1)
+                        .thenApply(found -> !found.isEmpty());
     }
 
     private static void addTopics(TopicNamespace namespace, Map<String, Long> usage) {
@@ -89,14 +97,6 @@ final class NamespaceUsage {
                             .getOrDefault(namespace, 0L));
         }
         addCoordination(namespace, usage);
-        GlobalTransactionCoordinator transactions =
-                context.find(GlobalTransactionCoordinator.class);
-        if (transactions != null && transactions.hasAllReplicas()) {
-            GlobalTransactionCoordinator own = transactions.in(namespace);
-            usage.put(Quota.TRANSACTIONS.externalName(), own.openCount());
-            usage.put(Quota.JOBS.externalName(), (long) own.jobs().all().size());
-            usage.put("dtm-topics", (long) own.topics().all().size());
-        }
         return usage;
     }
 

@@ -71,8 +71,8 @@ record JobCalls(
                 permission,
                 response,
                 request -> {
-                    if (transactions == null || !transactions.hasAllReplicas()) {
-                        TransactionRoutes.rejectWithoutReplicas(request, "jobs");
+                    if (transactions == null) {
+                        TransactionRoutes.rejectAbsent(request, "jobs");
                     } else {
                         handler.run(transactions.in(request.namespace()).jobs(), request);
                     }
@@ -80,8 +80,12 @@ record JobCalls(
     }
 
     private static void list(JobScheduler service, AdminRequest request) {
-        ListPager.of(JobJson.class, JobJson::name)
-                .respond(request, service.all().stream().map(JobJson::of).toList());
+        TransactionRoutes.whenRead(
+                request,
+                service.all(),
+                jobs ->
+                        ListPager.of(JobJson.class, JobJson::name)
+                                .respond(request, jobs.stream().map(JobJson::of).toList()));
     }
 
     private void put(JobScheduler service, AdminRequest request) {

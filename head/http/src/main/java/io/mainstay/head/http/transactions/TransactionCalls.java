@@ -14,6 +14,8 @@ import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorAction;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.OperatorRequest;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator.Position;
+import io.mainstay.transactions.api.TransactionDiscrepancy;
+import io.mainstay.transactions.api.TransactionFilter;
 import io.mainstay.transactions.api.TransactionKind;
 import io.mainstay.transactions.api.TransactionOutcome;
 import io.mainstay.transactions.api.TransactionStatus;
@@ -24,8 +26,6 @@ import org.jspecify.annotations.Nullable;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// `/api/v1/transactions`: lets operators inspect and repair distributed transactions.
@@ -108,8 +108,8 @@ final class TransactionCalls {
                 permission,
                 response,
                 request -> {
-                    if (transactions == null || !transactions.hasAllReplicas()) {
-                        TransactionRoutes.rejectWithoutReplicas(request, "transactions");
+                    if (transactions == null) {
+                        TransactionRoutes.rejectAbsent(request, "transactions");
                     } else {
                         handler.run(transactions.in(request.namespace()), request);
                     }
@@ -118,26 +118,29 @@ final class TransactionCalls {
 
     private void list(GlobalTransactionCoordinator service, AdminRequest request)
             throws BadRequestException {
-        Predicate<GlobalTransaction> filter = any -> true;
+        TransactionFilter filter = TransactionFilter.ALL.containing(request.query("search", ""));
         TransactionStatus status = queryEnum(request, "status", TransactionStatus.values());
         if (status != null) {
-            filter = filter.and(each -> each.status() == status);
+            filter = filter.withStatus(status::equals);
         }
         TransactionKind mode = queryEnum(request, "mode", TransactionKind.values());
         if (mode != null) {
-            filter = filter.and(each -> TransactionKind.of(each) == mode);
+            filter = filter.withKind(mode);
         }
-        String search = request.query("search", "");
-        if (!search.isEmpty()) {
-            filter = filter.and(each -> matchesSearch(each, search));
-        }
+
         StateFilter state = queryEnum(request, "state", StateFilter.values());
         if (state != null) {
-            filter = filter.and(state.test);
+            filter = filter.withState(state.state);
         }
         int limit = request.query("limit", DEFAULT_LIMIT, MAX_LIMIT);
-        List<GlobalTransaction> found =
-                service.list(filter, parseCursor(request.query("after", "")), limit);
+        TransactionRoutes.whenRead(
+                request,
+                service.list(filter, parseCursor(request.query("after", "")), limit),
+                found -> respondWithPage(request, found, limit));
+    }
+
+    private static void respondWithPage(
+            AdminRequest request, List<GlobalTransaction> found, int limit) {
         String next =
                 found.size() == limit
                         ? found.getLast().createdMs() + "-" + found.getLast().gid()
@@ -149,8 +152,16 @@ final class TransactionCalls {
 
     private static void listDiscrepancies(
             GlobalTransactionCoordinator service, AdminRequest request) {
+        TransactionRoutes.whenRead(
+                request,
+                service.discrepancies(),
+                found -> respondWithDiscrepancies(request, found));
+    }
+
+    private static void respondWithDiscrepancies(
+            AdminRequest request, List<TransactionDiscrepancy> found) {
         List<DiscrepancyJson> items =
-                service.discrepancies().stream()
+                found.stream()
                         .map(
                                 each ->
                                         new DiscrepancyJson(
@@ -165,25 +176,15 @@ final class TransactionCalls {
 
     /// The values of the `state` query parameter, which filters in addition to `status`.
     private enum StateFilter {
-        OPEN(each -> !each.hasEnded()),
-        HELD_UP(GlobalTransaction::isStalled),
-        PARKED(GlobalTransaction::isParked);
+        OPEN(TransactionFilter.State.OPEN),
+        HELD_UP(TransactionFilter.State.STALLED),
+        PARKED(TransactionFilter.State.PARKED);
 
-        private final Predicate<GlobalTransaction> test;
+        private final TransactionFilter.State state;
 
-        StateFilter(Predicate<GlobalTransaction> test) {
-            this.test = test;
+        StateFilter(TransactionFilter.State state) {
+            this.state = state;
         }
-    }
-
-    private static boolean matchesSearch(GlobalTransaction each, String text) {
-        return each.gid().contains(text)
-                || each.note().contains(text)
-                || each.branches().stream()
-                        .anyMatch(
-                                branch ->
-                                        branch.forward().target().contains(text)
-                                                || branch.backward().target().contains(text));
     }
 
     /// Returns `null` if the parameter is missing.
@@ -223,12 +224,7 @@ final class TransactionCalls {
     }
 
     private void show(GlobalTransactionCoordinator service, AdminRequest request) {
-        Optional<GlobalTransaction> found = service.find(request.pathParam(0));
-        if (found.isEmpty()) {
-            respondNotFound(request);
-        } else {
-            request.respond(200, TransactionJson.of(found.get()));
-        }
+        service.read(request.pathParam(0), request.onLoop(outcome -> respond(request, outcome)));
     }
 
     private static void respondNotFound(AdminRequest request) {

@@ -8,6 +8,8 @@ import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /// Declares the admin API routes for transactions and jobs.
 public final class TransactionRoutes {
@@ -23,12 +25,26 @@ public final class TransactionRoutes {
         return routes;
     }
 
-    /// Without the data replicas, a list would be empty and every lookup would fail.
-    static void rejectWithoutReplicas(AdminRequest request, String resource) {
-        request.respondError(
-                503,
-                resource,
-                resource + " are not available on this node: it has no data replicas",
-                "Use a node that has them; 'mainstay cluster status --groups' lists them.");
+    static void rejectAbsent(AdminRequest request, String resource) {
+        request.respondError(503, resource, resource + " are not available on this node", "");
+    }
+
+    /// Calls `onRead` on the request's event loop, or responds with 503 if the read fails.
+    static <T> void whenRead(AdminRequest request, CompletableFuture<T> read, Consumer<T> onRead) {
+        Consumer<Runnable> loop = request.onLoop(Runnable::run);
+        var _ =
+                read.whenCompleteAsync(
+                        (value, failure) -> {
+                            if (failure == null) {
+                                onRead.accept(value);
+                            } else {
+                                request.respondError(
+                                        503,
+                                        "UNAVAILABLE",
+                                        GlobalTransactionCoordinator.messageOf(failure),
+                                        "a retry of the same request");
+                            }
+                        },
+                        loop::accept);
     }
 }

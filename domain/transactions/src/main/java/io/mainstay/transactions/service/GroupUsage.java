@@ -1,0 +1,86 @@
+package io.mainstay.transactions.service;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.kernel.rpc.RpcMethod.Codec;
+import io.mainstay.transactions.api.GlobalTransaction;
+
+import java.util.Collection;
+
+/// This domain's stats for one raft group, as sampled at one replica.
+///
+/// @param source identifies the replica. `succeeded` and `failed` count from its start, so only
+///     samples of the same source are comparable
+/// @param oldestCreatedMs of the open transactions; [Long#MAX_VALUE] if there is none
+/// @param openBytes the approximate heap size of the open transactions
+record GroupUsage(
+        long source,
+        long open,
+        long stalled,
+        long parked,
+        long oldestCreatedMs,
+        long openBytes,
+        long retained,
+        long succeeded,
+        long failed,
+        long discrepancies,
+        LockUsage locks) {
+    /// @param chars the total length of the rows' names
+    record LockUsage(long rows, long chars) {
+        static final LockUsage NONE = new LockUsage(0, 0);
+
+        LockUsage plus(LockUsage other) {
+            return new LockUsage(rows + other.rows, chars + other.chars);
+        }
+    }
+
+    static final Codec<GroupUsage> CODEC =
+            Codec.ofFields((out, usage) -> usage.write(out), GroupUsage::read);
+
+    static GroupUsage sample(TransactionGroup group, long discrepancies, LockUsage locks) {
+        Collection<GlobalTransaction> open = group.view().open();
+        long stalled = 0;
+        long parked = 0;
+        long oldest = Long.MAX_VALUE;
+        long bytes = 0;
+        for (GlobalTransaction each : open) {
+            stalled += each.isStalled() ? 1 : 0;
+            parked += each.isParked() ? 1 : 0;
+            oldest = Math.min(oldest, each.createdMs());
+            bytes += each.estimatedBytes();
+        }
+        return new GroupUsage(
+                group.instanceId(),
+                open.size(),
+                stalled,
+                parked,
+                oldest,
+                bytes,
+                group.retainedCount(),
+                group.view().succeededCount(),
+                group.view().failedCount(),
+                discrepancies,
+                locks);
+    }
+
+    private void write(FieldWriter out) {
+        out.number(source).number(open).number(stalled).number(parked).number(oldestCreatedMs);
+        out.number(openBytes).number(retained).number(succeeded).number(failed);
+        out.number(discrepancies).number(locks.rows).number(locks.chars);
+    }
+
+    private static GroupUsage read(FieldReader in) {
+        return new GroupUsage(
+                in.number(),
+                in.number(),
+                in.number(),
+                in.number(),
+                in.number(),
+                in.number(),
+                in.number(),
+                in.number(),
+                in.number(),
+                in.number(),
+                new LockUsage(in.number(), in.number()));
+    }
+}
