@@ -40,6 +40,7 @@
     <module>head/base</module>
     <module>head/tcp</module>
     <module>head/web</module>
+    <module>head/rpc</module>
     <module>head/eureka</module>
     <module>head/http</module>
     <module>head/grpc</module>
@@ -267,6 +268,7 @@
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-tcp</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-coordination</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-web</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-rpc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-eureka</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-grpc</artifactId><version>${project.version}</version></dependency>

@@ -26,6 +26,7 @@
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-registry</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-base</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-web</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-rpc</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-eureka</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-http</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-grpc</artifactId></dependency>

@@ -18,6 +18,7 @@
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-registry</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-protocol</artifactId></dependency>
     <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-base</artifactId></dependency>
+    <dependency><groupId>io.mainstay</groupId><artifactId>mainstay-head-rpc</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId></dependency>

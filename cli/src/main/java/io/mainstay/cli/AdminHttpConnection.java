@@ -34,7 +34,7 @@ final class AdminHttpConnection {
     /// The first byte that the server sent, or -1.
     private int firstByte = -1;
 
-    private AdminHttpConnection(Socket socket) throws IOException {
+    AdminHttpConnection(Socket socket) throws IOException {
         this.socket = socket;
         this.in = new BufferedInputStream(socket.getInputStream(), 16 * 1024);
     }

@@ -1,5 +1,6 @@
 package io.mainstay.server.node;
 
+import io.grpc.ServerStreamTracer;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.cli.BuildInfo;
 import io.mainstay.cli.VersionCommand;
@@ -97,6 +98,7 @@ public final class ServerNode implements StartedNode {
             NodeServices services = new NodeServices();
             if (tracing != null) {
                 services.register(MessageSpanFactory.class, tracing.messageTracer());
+                services.register(ServerStreamTracer.Factory.class, tracing.grpcTracer());
             }
             NodeCore core = NodeCore.open(config, services, progress);
             node.parts.add(core);

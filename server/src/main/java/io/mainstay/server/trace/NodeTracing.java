@@ -1,5 +1,6 @@
 package io.mainstay.server.trace;
 
+import io.grpc.ServerStreamTracer;
 import io.mainstay.messaging.api.MessageSpanFactory;
 import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
@@ -116,6 +117,11 @@ public final class NodeTracing implements AutoCloseable {
 
     public MessageSpanFactory messageTracer() {
         return new MessageTracer(sampler);
+    }
+
+    /// Returns the tracer for gRPC calls with one request.
+    public ServerStreamTracer.Factory grpcTracer() {
+        return new GrpcCallTracer(sampler);
     }
 
     /// Returns the tracer for the event loops of the HTTP heads.

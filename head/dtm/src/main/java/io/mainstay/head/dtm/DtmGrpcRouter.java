@@ -1,30 +1,21 @@
 package io.mainstay.head.dtm;
 
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
 import io.mainstay.access.api.Action;
 import io.mainstay.access.api.Authorizer;
 import io.mainstay.access.api.Principal;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.web.HttpAuthGate;
-import io.mainstay.head.web.HttpResponses;
-import io.mainstay.head.web.RequestBodyReader;
-import io.mainstay.head.web.UnauthenticatedCallGuard;
-import io.vertx.core.Handler;
+import io.mainstay.head.rpc.UnaryCall;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpVersion;
 
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.function.Function;
 
-/// Routes a call of dtm's gRPC service to its handler: finds the method, authenticates and
-/// authorizes the client, and decodes the message.
-final class DtmGrpcRouter implements Handler<HttpServerRequest> {
-
-    static final String SERVICE = "/dtmgimp.Dtm/";
-
-    /// The prefix of a gRPC message: a compression flag and the length.
-    private static final int PREFIX_BYTES = 5;
+/// Defines dtm's gRPC service: each method authorizes the client, decodes the message and calls its handler.
+final class DtmGrpcRouter {
+    private static final String SERVICE = "dtmgimp.Dtm";
 
     private interface RequestDecoder {
         byte[] json(ProtobufMessage message) throws InvalidDtmRequestException;
@@ -37,15 +28,10 @@ final class DtmGrpcRouter implements Handler<HttpServerRequest> {
             Function<Map<String, Object>, Buffer> encoder) {}
 
     private final Map<String, Method> methods;
-    private final HttpAuthGate gate;
-    private final UnauthenticatedCallGuard guard = new UnauthenticatedCallGuard();
-    private final int maxBytes;
+    private final Authenticator authenticator;
 
     DtmGrpcRouter(
-            DtmTransactionHandler handler,
-            MessageTopicCalls topics,
-            Authenticator authenticator,
-            int maxBytes) {
+            DtmTransactionHandler handler, MessageTopicCalls topics, Authenticator authenticator) {
         this.methods =
                 Map.of(
                         "NewGid",
@@ -78,17 +64,7 @@ final class DtmGrpcRouter implements Handler<HttpServerRequest> {
                                 topics::delete,
                                 DtmGrpcConverter::topic,
                                 _ -> Buffer.buffer()));
-        this.gate =
-                new HttpAuthGate(
-                        authenticator,
-                        (request, status, message) ->
-                                DtmGrpcExchange.sendError(
-                                        request,
-                                        status == 401
-                                                ? DtmGrpcExchange.UNAUTHENTICATED
-                                                : DtmGrpcExchange.UNAVAILABLE,
-                                        message));
-        this.maxBytes = maxBytes;
+        this.authenticator = authenticator;
     }
 
     private static Method withEmptyResponse(
@@ -96,56 +72,38 @@ final class DtmGrpcRouter implements Handler<HttpServerRequest> {
         return new Method(Action.WRITE, call, decoder, _ -> Buffer.buffer());
     }
 
-    @Override
-    public void handle(HttpServerRequest request) {
-        if (request.version() != HttpVersion.HTTP_2) {
-            HttpResponses.reject(request, 505, "This port accepts only gRPC over HTTP/2.");
-            return;
-        }
-        if (!guard.admit(request)) {
-            return;
-        }
-        String path = String.valueOf(request.path());
-        Method method =
-                path.startsWith(SERVICE) ? methods.get(path.substring(SERVICE.length())) : null;
-        if (method == null) {
-            DtmGrpcExchange.sendError(
-                    request, DtmGrpcExchange.UNIMPLEMENTED, "Unknown method " + path);
-        } else {
-            gate.authenticate(request, principal -> dispatch(request, method, principal));
-        }
+    ServerServiceDefinition service() {
+        ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(SERVICE);
+        methods.forEach(
+                (name, method) ->
+                        service.addMethod(
+                                UnaryCall.method(
+                                        SERVICE,
+                                        name,
+                                        authenticator,
+                                        (call, principal, request) ->
+                                                dispatch(name, method, call, principal, request))));
+        return service.build();
     }
 
-    private void dispatch(HttpServerRequest request, Method method, Principal principal) {
-        guard.onLogin(request);
+    private static void dispatch(
+            String name, Method method, UnaryCall call, Principal principal, byte[] request) {
         if (!Authorizer.authorize(principal, method.action(), DtmRoute.transactionsOf(principal))
                 .isAllowed()) {
-            DtmGrpcExchange.sendError(
-                    request,
-                    DtmGrpcExchange.PERMISSION_DENIED,
-                    "User '%s' is not authorized to call %s"
-                            .formatted(principal.displayName(), request.path()));
+            call.end(
+                    Status.PERMISSION_DENIED.withDescription(
+                            "User '%s' is not authorized to call /%s/%s"
+                                    .formatted(principal.displayName(), SERVICE, name)));
             return;
         }
-        DtmGrpcExchange exchange = new DtmGrpcExchange(request, principal, method.encoder());
-        RequestBodyReader.read(
-                request,
-                maxBytes,
-                body -> {
-                    try {
-                        method.call().run(exchange, method.decoder().json(message(body)));
-                    } catch (InvalidDtmRequestException invalid) {
-                        exchange.reject(invalid);
-                    }
-                });
-    }
-
-    private static ProtobufMessage message(byte[] body) throws InvalidDtmRequestException {
-        ByteBuffer in = ByteBuffer.wrap(body);
-        if (in.remaining() < PREFIX_BYTES || in.get() != 0 || in.getInt() != in.remaining()) {
-            throw new InvalidDtmRequestException(
-                    "The request must contain exactly one uncompressed message");
+        DtmGrpcExchange exchange = new DtmGrpcExchange(call, principal, method.encoder());
+        try {
+            method.call()
+                    .run(
+                            exchange,
+                            method.decoder().json(ProtobufMessage.read(ByteBuffer.wrap(request))));
+        } catch (InvalidDtmRequestException invalid) {
+            exchange.reject(invalid);
         }
-        return ProtobufMessage.read(in.slice());
     }
 }

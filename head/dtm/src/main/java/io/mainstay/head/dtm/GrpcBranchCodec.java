@@ -28,8 +28,8 @@ import java.nio.charset.StandardCharsets;
 final class GrpcBranchCodec implements BranchCodec {
 
     private static final int OK = 0;
-    static final int FAILED_PRECONDITION = 9;
-    static final int ABORTED = 10;
+    private static final int FAILED_PRECONDITION = 9;
+    private static final int ABORTED = 10;
 
     @Override
     public Buffer encodeRequest(BranchCall call, URI uri, RequestOptions request)

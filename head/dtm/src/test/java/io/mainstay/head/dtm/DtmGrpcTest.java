@@ -2,7 +2,12 @@ package io.mainstay.head.dtm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.access.api.Principal;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.grpc.ServerServiceDefinition;
+import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.rpc.GrpcServer;
+import io.mainstay.head.rpc.UnaryCall;
 import io.mainstay.transactions.api.BranchCall;
 import io.mainstay.transactions.api.BranchOperation;
 import io.mainstay.transactions.api.CallResult;
@@ -12,7 +17,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
-import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.RequestOptions;
 
@@ -22,6 +26,7 @@ import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /// Tests both ends of gRPC over HTTP/2: calling a branch, and responding to a client.
 class DtmGrpcTest {
@@ -59,46 +64,36 @@ class DtmGrpcTest {
                 .get();
     }
 
+    private static CallResult callHandler(Vertx vertx, Consumer<DtmExchange> handler)
+            throws Exception {
+        var method =
+                UnaryCall.method(
+                        "shop.Stock",
+                        "Take",
+                        Authenticator.allowAll(),
+                        (call, principal, request) -> {
+                            assertThat(request).asString(UTF_8).isEqualTo("7 apples");
+                            handler.accept(
+                                    new DtmGrpcExchange(call, principal, DtmGrpcConverter::gid));
+                        });
+        var service = ServerServiceDefinition.builder("shop.Stock").addMethod(method).build();
+        try (GrpcServer server =
+                new GrpcServer(
+                        new GrpcServer.CallLimits(1_024, 8_192, 1),
+                        builder -> builder.addService(service))) {
+            server.listen("test", "127.0.0.1", 0, null, null);
+            return callBranch(vertx, server.endpoints().getFirst().port());
+        }
+    }
+
     @Test
     void responseStatusSurvivesARoundTrip() throws Exception {
         Vertx vertx = Vertx.vertx();
         try {
-            HttpServer server =
-                    vertx.createHttpServer()
-                            .requestHandler(
-                                    request -> {
-                                        DtmGrpcExchange caller =
-                                                new DtmGrpcExchange(
-                                                        request,
-                                                        Principal.ANONYMOUS,
-                                                        DtmGrpcConverter::gid);
-                                        request.body()
-                                                .onSuccess(
-                                                        body -> {
-                                                            if (body.toString().contains("7 app")) {
-                                                                caller.respond(Map.of("gid", "x"));
-                                                            }
-                                                        });
-                                    })
-                            .listen(0, "127.0.0.1")
-                            .toCompletionStage()
-                            .toCompletableFuture()
-                            .get();
-            assertThat(callBranch(vertx, server.actualPort())).isEqualTo(CallResult.SUCCESS);
-
-            HttpServer refusing =
-                    vertx.createHttpServer()
-                            .requestHandler(
-                                    request ->
-                                            DtmGrpcExchange.sendError(
-                                                    request,
-                                                    GrpcBranchCodec.ABORTED,
-                                                    "keine Äpfel, 100 %"))
-                            .listen(0, "127.0.0.1")
-                            .toCompletionStage()
-                            .toCompletableFuture()
-                            .get();
-            CallResult refused = callBranch(vertx, refusing.actualPort());
+            assertThat(callHandler(vertx, exchange -> exchange.respond(Map.of("gid", "x"))))
+                    .isEqualTo(CallResult.SUCCESS);
+            CallResult refused =
+                    callHandler(vertx, exchange -> exchange.fail("keine Äpfel, 100 %"));
             assertThat(refused.kind()).isEqualTo(Kind.FAILURE);
             assertThat(refused.problem()).contains("keine Äpfel, 100 %");
         } finally {

@@ -9,8 +9,8 @@ final class GrpcLimits {
     /// The first frame arrives before the client is authenticated.
     static final int MAX_HELLO_BYTES = 16 << 10;
 
-    /// The streams of all connections that may wait for their Hello. Each holds up to 32 KiB.
-    static final long MAX_PENDING_HELLOS = Runtime.getRuntime().maxMemory() / (128 << 10);
+    /// A client that leaves more responses unread is throttled. Pushed updates do not count.
+    static final int MAX_UNREAD_RESPONSE_BYTES = 64 << 10;
 
     static final int MAX_METADATA_BYTES = 16 << 10;
 

@@ -19,10 +19,6 @@ final class HelloTimeoutTracker {
         openedAt.put(stream, clock.nanoTime());
     }
 
-    boolean isFull() {
-        return openedAt.size() >= GrpcLimits.MAX_PENDING_HELLOS;
-    }
-
     void remove(RegistryStream stream) {
         openedAt.remove(stream);
     }

@@ -8,7 +8,8 @@ import io.mainstay.access.api.AuditLog;
 import io.mainstay.access.api.Principal;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
-import io.mainstay.head.base.ClientLogin;
+import io.mainstay.head.rpc.GrpcCallAccount;
+import io.mainstay.head.rpc.GrpcLogin;
 import io.mainstay.registry.api.ChangeOutcome;
 import io.mainstay.registry.api.ClientOrigin;
 import io.mainstay.registry.api.InstanceKey;
@@ -51,9 +52,6 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
 
     private static final Logger LOG = LoggerFactory.getLogger(RegistryStream.class);
 
-    static final Metadata.Key<String> AUTHORIZATION =
-            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
-
     /// The state shared by all streams of a head.
     ///
     /// @param pendingHellos streams that have not completed their Hello
@@ -71,6 +69,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
     private final ServerCall<ClientFrame, byte[]> call;
     private final RegistryStreamAuthorizer authorizer;
     private final ClientOrigin origin;
+    private final GrpcCallAccount account = GrpcCallAccount.current();
     private final Map<String, PushSubscription> subscriptions = new HashMap<>();
     private @Nullable RegistrySession session;
     private volatile boolean mayRegister;
@@ -86,6 +85,10 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
     /// is closed.
     private boolean closed;
 
+    // Guarded by this.
+    private long unreadResponseBytes;
+    private boolean isThrottled;
+
     RegistryStream(Context context, ServerCall<ClientFrame, byte[]> call, Metadata headers) {
         this.context = context;
         this.call = call;
@@ -96,11 +99,8 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
         this.authorizer =
                 new RegistryStreamAuthorizer(
                         context.authenticator(),
-                        headers.get(AUTHORIZATION),
-                        new ClientLogin(
-                                context.authenticator(),
-                                call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
-                                call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)));
+                        headers.get(GrpcLogin.AUTHORIZATION),
+                        GrpcLogin.of(context.authenticator(), call));
         call.request(1);
     }
 
@@ -133,7 +133,22 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
             close(rejected.status());
             return;
         }
-        call.request(1);
+        if (!throttleIfUnread()) {
+            call.request(1);
+        }
+    }
+
+    private synchronized boolean throttleIfUnread() {
+        isThrottled = unreadResponseBytes > GrpcLimits.MAX_UNREAD_RESPONSE_BYTES;
+        return isThrottled;
+    }
+
+    /// Returns whether the stream was throttled.
+    private synchronized boolean endThrottling() {
+        boolean wasThrottled = isThrottled;
+        isThrottled = false;
+        unreadResponseBytes = 0;
+        return wasThrottled;
     }
 
     private void handleFrame(RegistrySession current, ClientFrame frame)
@@ -272,9 +287,19 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
             close(Status.INVALID_ARGUMENT.withDescription("The first frame must be Hello."));
             return;
         }
+        // A compressed frame may be larger than it was on the wire.
+        if (frame.getSerializedSize() > GrpcLimits.MAX_HELLO_BYTES) {
+            rejectLargeHello();
+            return;
+        }
         Hello hello = frame.getHello();
+        Runnable release = account.hold();
         // No further frame is requested until authentication completes.
-        authorizer.authenticate(verdict -> onAuthenticated(hello, verdict));
+        authorizer.authenticate(
+                verdict -> {
+                    release.run();
+                    onAuthenticated(hello, verdict);
+                });
     }
 
     /// Runs on the event loop or on the thread that hashed the password. Nothing else runs for this
@@ -345,6 +370,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
                             .formatted(context.sessions().count()));
         }
         session = opened;
+        account.onLogin();
         List<InstanceKey> lost = opened.renew();
         context.pendingHellos().remove(this);
         context.openStreams().add(this);
@@ -423,6 +449,9 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
     @Override
     public void onReady() {
         subscriptions.values().forEach(PushSubscription::onReady);
+        if (endThrottling()) {
+            call.request(1);
+        }
     }
 
     /// The client has finished sending and is disconnecting.
@@ -494,6 +523,13 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
     }
 
     private synchronized void send(byte[] frame) {
+        write(frame);
+        if (!call.isReady()) {
+            unreadResponseBytes += frame.length;
+        }
+    }
+
+    private synchronized void write(byte[] frame) {
         if (!closed) {
             call.sendMessage(frame);
         }
@@ -509,7 +545,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
         @Override
         public int push(ServiceDelta delta) {
             byte[] frame = delta.encoded(RegistryFrameMapper::update);
-            send(frame);
+            write(frame);
             return frame.length;
         }
     }

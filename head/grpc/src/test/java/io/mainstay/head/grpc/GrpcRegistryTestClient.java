@@ -8,6 +8,7 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.ProtoUtils;
+import io.mainstay.head.rpc.GrpcLogin;
 import io.mainstay.registry.v1.Beat;
 import io.mainstay.registry.v1.ClientFrame;
 import io.mainstay.registry.v1.Hello;
@@ -65,7 +66,7 @@ final class GrpcRegistryTestClient implements AutoCloseable {
         call = channel.newCall(CONNECT, io.grpc.CallOptions.DEFAULT);
         Metadata headers = new Metadata();
         if (!authorization.isEmpty()) {
-            headers.put(RegistryStream.AUTHORIZATION, authorization);
+            headers.put(GrpcLogin.AUTHORIZATION, authorization);
         }
         call.start(
                 new ClientCall.Listener<>() {

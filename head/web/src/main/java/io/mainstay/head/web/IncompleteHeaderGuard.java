@@ -1,12 +1,15 @@
 package io.mainstay.head.web;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.LastHttpContent;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// 1 MiB once decoded.
 ///
 /// A connection that exceeds its allowance while the shared budget is used up is closed. A request
-/// that is complete at the end of a read takes nothing from the budget.
+/// that is complete at the end of a read takes nothing from the budget. At twice the budget, the allowance ends.
 ///
 /// Confined to the connection's event loop.
 final class IncompleteHeaderGuard extends ChannelInboundHandlerAdapter {
@@ -37,6 +40,12 @@ final class IncompleteHeaderGuard extends ChannelInboundHandlerAdapter {
     private long estimatedBytes;
     private long reservedBytes;
 
+    /// The decoder's buffer, retained during a read.
+    private @Nullable ByteBuf undecoded;
+
+    /// The size of the buffer that the decoder keeps for an incomplete line.
+    private int bufferBytes;
+
     IncompleteHeaderGuard() {
         this(TOTAL_BYTES, Runtime.getRuntime().maxMemory() / 16);
     }
@@ -50,21 +59,42 @@ final class IncompleteHeaderGuard extends ChannelInboundHandlerAdapter {
     void install(ChannelPipeline pipeline) {
         pipeline.addBefore(RequestHeaderTimeout.DECODER, "header-bytes", this);
         pipeline.addAfter(RequestHeaderTimeout.DECODER, "header-end", new DecodedMessageObserver());
+        ((ByteToMessageDecoder) pipeline.get(RequestHeaderTimeout.DECODER))
+                .setCumulator(this::cumulate);
+    }
+
+    private ByteBuf cumulate(ByteBufAllocator allocator, ByteBuf buffered, ByteBuf received) {
+        undecoded =
+                ByteToMessageDecoder.MERGE_CUMULATOR
+                        .cumulate(allocator, buffered, received)
+                        .retain();
+        return undecoded;
     }
 
     /// Checks the bytes before they are decoded, because a closed connection keeps its headers until
     /// the event loop has read from all other connections.
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        if (!isInBody && message instanceof ByteBuf bytes) {
-            bytes.forEachByte(this::count);
-            if (estimatedBytes > ALLOWANCE_BYTES && totalBytes.get() > maxTotalBytes) {
-                bytes.release();
-                close(context);
-                return;
-            }
+        if (!isInBody && message instanceof ByteBuf bytes && !admit(context, bytes)) {
+            bytes.release();
+            return;
         }
         context.fireChannelRead(message);
+        if (undecoded != null) {
+            bufferBytes = undecoded.isReadable() ? undecoded.capacity() : 0;
+            undecoded.release();
+            undecoded = null;
+        }
+    }
+
+    /// Counts the headers at the start of `bytes`. Closes the connection if there is no room.
+    private boolean admit(ChannelHandlerContext context, ByteBuf bytes) {
+        bytes.forEachByte(this::count);
+        if (estimatedBytes > ALLOWANCE_BYTES && totalBytes.get() > maxTotalBytes) {
+            close(context);
+            return false;
+        }
+        return true;
     }
 
     /// Returns `false` at the empty line that ends the headers.
@@ -93,9 +123,13 @@ final class IncompleteHeaderGuard extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        if (estimatedBytes != reservedBytes && context.channel().isActive()) {
-            totalBytes.addAndGet(estimatedBytes - reservedBytes);
-            reservedBytes = estimatedBytes;
+        long bytes = estimatedBytes + bufferBytes;
+        if (bytes > reservedBytes
+                && totalBytes.get() > (bytes > ALLOWANCE_BYTES ? 1 : 2) * maxTotalBytes) {
+            close(context);
+        } else if (bytes != reservedBytes && context.channel().isActive()) {
+            totalBytes.addAndGet(bytes - reservedBytes);
+            reservedBytes = bytes;
         }
         context.fireChannelReadComplete();
     }
@@ -118,6 +152,11 @@ final class IncompleteHeaderGuard extends ChannelInboundHandlerAdapter {
                 estimatedBytes = 0;
                 isInBody = false;
                 hasRequestLine = false;
+                // The next request may begin in the same read.
+                ByteBuf rest = undecoded;
+                if (rest != null && !admit(context, rest)) {
+                    rest.skipBytes(rest.readableBytes());
+                }
             }
             context.fireChannelRead(message);
         }

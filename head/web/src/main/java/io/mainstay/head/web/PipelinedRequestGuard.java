@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 ///
 /// Vert.x stops reading from a client that does not read, but only after it has decoded up to 1 MiB
 /// of requests, which take several times that. A connection that exceeds its allowance while the
-/// shared budget is used up is closed.
+/// shared budget is used up is closed. At one and a half times the budget, the allowance ends.
 ///
 /// Confined to the connection's event loop.
 final class PipelinedRequestGuard extends ChannelDuplexHandler {
@@ -36,6 +36,7 @@ final class PipelinedRequestGuard extends ChannelDuplexHandler {
     private int pendingResponses;
     private long heldBytes;
     private boolean closed;
+    private volatile boolean isIdle = true;
 
     PipelinedRequestGuard() {
         this(TOTAL_BYTES, Runtime.getRuntime().maxMemory() / 8);
@@ -46,10 +47,18 @@ final class PipelinedRequestGuard extends ChannelDuplexHandler {
         this.maxTotalBytes = maxTotalBytes;
     }
 
+    /// Returns whether no request waits for its response. Callable from any thread.
+    boolean isIdle() {
+        return isIdle;
+    }
+
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        if (!closed && message instanceof HttpRequest request && ++pendingResponses > 1) {
-            reserve(context, request);
+        if (!closed && message instanceof HttpRequest request) {
+            isIdle = false;
+            if (++pendingResponses > 1) {
+                reserve(context, request);
+            }
         }
         if (closed) {
             ReferenceCountUtil.release(message);
@@ -64,7 +73,8 @@ final class PipelinedRequestGuard extends ChannelDuplexHandler {
                         + request.uri().length()
                         + (long) BYTES_PER_HEADER * request.headers().size();
         heldBytes += bytes;
-        if (totalBytes.addAndGet(bytes) > maxTotalBytes && heldBytes > ALLOWANCE_BYTES) {
+        long limit = heldBytes > ALLOWANCE_BYTES ? maxTotalBytes : maxTotalBytes * 3 / 2;
+        if (totalBytes.addAndGet(bytes) > limit) {
             LOG.info(
                     "Closed connection from {}: {} pipelined requests are pending, and those of all clients may take {} bytes",
                     context.channel().remoteAddress(),
@@ -82,6 +92,7 @@ final class PipelinedRequestGuard extends ChannelDuplexHandler {
                         && response.status().codeClass() == HttpStatusClass.INFORMATIONAL;
         if (message instanceof LastHttpContent && !isInterim && pendingResponses > 0) {
             pendingResponses--;
+            isIdle = pendingResponses == 0;
             if (heldBytes > 0) {
                 // The next request stops waiting. Its share is taken to be the average.
                 release(heldBytes / Math.max(1, pendingResponses));

@@ -1,5 +1,6 @@
 package io.mainstay.head.web;
 
+import io.mainstay.head.base.ConnectionLimiter;
 import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.base.TlsKeyMaterial;
@@ -7,7 +8,7 @@ import io.mainstay.head.base.TlsKeyMaterial.InvalidFileException;
 import io.mainstay.head.web.WebServerConfig.WebLimits;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
-import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
@@ -55,6 +56,11 @@ public final class WebServer implements AutoCloseable {
 
     /// Max characters of untrusted text in one log line.
     private static final int MAX_LOGGED_CHARS = 200;
+
+    private static final int HEAP_BYTES_PER_CONNECTION = 32 << 10;
+    private static final ConnectionLimiter CONNECTIONS =
+            new ConnectionLimiter(
+                    "HTTP", Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_CONNECTION);
 
     private final Vertx vertx;
     private final String deployment;
@@ -187,22 +193,13 @@ public final class WebServer implements AutoCloseable {
     /// Makes a Vert.x server require TLS.
     ///
     /// @param clientCa PEM file with the CAs of client certificates, or `null` to request none
-    public static void enableTls(
+    private static void enableTls(
             HttpServerOptions options, TlsKeyFiles files, @Nullable Path clientCa)
             throws InvalidFileException {
         options.setSsl(true).setKeyCertOptions(keyCertOptions(files));
         if (clientCa != null) {
             options.setTrustOptions(new PemTrustOptions().addCertPath(clientCa.toString()))
                     .setClientAuth(io.vertx.core.http.ClientAuth.REQUEST);
-        }
-    }
-
-    /// Makes an HTTP/2 connection discard its decoded bytes after each read. The frame decoder's
-    /// buffer otherwise grows to 1 MiB, and stays while a frame is incomplete.
-    public static void limitDecoderBuffer(HttpConnection connection) {
-        if (connection instanceof ConnectionBase base
-                && base.channelHandlerContext().handler() instanceof ByteToMessageDecoder decoder) {
-            decoder.setDiscardAfterReads(1);
         }
     }
 
@@ -273,6 +270,19 @@ public final class WebServer implements AutoCloseable {
                 : clean.substring(0, MAX_LOGGED_CHARS) + "…";
     }
 
+    private record LimitedConnection(ChannelHandlerContext context, PipelinedRequestGuard requests)
+            implements ConnectionLimiter.Connection {
+        @Override
+        public boolean isIdle() {
+            return requests.isIdle();
+        }
+
+        @Override
+        public void close() {
+            context.close();
+        }
+    }
+
     /// The part of the listener that runs on one event loop.
     private static final class Listener extends AbstractVerticle {
         private final HttpServerOptions options;
@@ -311,7 +321,20 @@ public final class WebServer implements AutoCloseable {
         private void onConnected(HttpConnection connection) {
             ChannelHandlerContext context = ((ConnectionBase) connection).channelHandlerContext();
             ChannelPipeline pipeline = context.pipeline();
-            pipeline.addBefore(context.name(), "pipelined-requests", new PipelinedRequestGuard());
+            PipelinedRequestGuard requests = new PipelinedRequestGuard();
+            LimitedConnection limited = new LimitedConnection(context, requests);
+            if (!CONNECTIONS.admit(
+                    limited, boundPort.get(), options.isSsl() || optionalTls != null)) {
+                limited.close();
+                return;
+            }
+            context.channel().closeFuture().addListener(_ -> CONNECTIONS.release(limited));
+            // One read at a time, so that a few busy clients cannot delay a health check for long.
+            context.channel()
+                    .config()
+                    .<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator()
+                    .maxMessagesPerRead(1);
+            pipeline.addBefore(context.name(), "pipelined-requests", requests);
             RequestHeaderTimeout.install(pipeline, headerTimeout);
             new IncompleteHeaderGuard().install(pipeline);
             if (optionalTls != null) {

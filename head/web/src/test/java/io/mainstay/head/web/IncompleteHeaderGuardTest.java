@@ -48,4 +48,30 @@ class IncompleteHeaderGuardTest {
 
         assertThat(totalBytes).hasValue(0);
     }
+
+    @Test
+    void headersBehindACompleteRequestInTheSameReadCount() {
+        String read = "POST / HTTP/1.1\r\nContent-Length: 2\r\n\r\n\n\n" + MANY_HEADERS;
+
+        assertThat(connect(read).isOpen()).isTrue();
+        assertThat(connect(read).isOpen()).isTrue();
+        assertThat(connect(read).isOpen()).isFalse();
+    }
+
+    @Test
+    void theBufferOfAnIncompleteLineCounts() {
+        connect("POST / HTTP/1.1\r\nContent-Length: 50000\r\n\r\n" + "x".repeat(50_000) + "G");
+
+        assertThat(totalBytes).hasValueGreaterThan(50_000);
+    }
+
+    @Test
+    void smallIncompleteRequestsAreBoundedAndCompleteOnesPass() {
+        for (int i = 0; i < 100; i++) {
+            connect("GET / HTTP/1.1\r\n" + "a:b\r\n".repeat(50));
+        }
+
+        assertThat(totalBytes).hasValueBetween(200_000, 210_000);
+        assertThat(connect("GET /livez HTTP/1.1\r\n\r\n").isOpen()).isTrue();
+    }
 }

@@ -1,0 +1,29 @@
+package io.mainstay.head.rpc;
+
+import io.mainstay.head.base.ConnectionLimiter;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/// The limits that all gRPC ports of a node share. Thread-safe.
+///
+/// @param anonymous the memory of connections on which no call has logged in
+/// @param loggedIn the memory of all other connections
+record GrpcBudget(ConnectionLimiter connections, Pool anonymous, Pool loggedIn) {
+    /// A connection with one call takes 10 KB, so the limit stays just below the memory alarm.
+    private static final int CONNECTIONS_PER_MIB = 50;
+
+    private static final int RESERVED_MIB = 96;
+
+    static final GrpcBudget SHARED = forHeap(Runtime.getRuntime().maxMemory());
+
+    record Pool(AtomicLong usedBytes, long maxBytes) {}
+
+    static GrpcBudget forHeap(long bytes) {
+        long heapMib = bytes >> 20;
+        long usableMib = Math.max(heapMib / 2, heapMib - RESERVED_MIB);
+        return new GrpcBudget(
+                new ConnectionLimiter("gRPC", usableMib * CONNECTIONS_PER_MIB),
+                new Pool(new AtomicLong(), bytes / 16),
+                new Pool(new AtomicLong(), bytes / 8));
+    }
+}

@@ -1,0 +1,102 @@
+package io.mainstay.head.rpc;
+
+import io.grpc.ServerStreamTracer;
+
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/// Accounts for the memory of one call: its metadata, and the input that its handler has not
+/// received yet. The memory counts until the stream is closed and every [#hold] is released. Thread-safe.
+public final class GrpcCallAccount extends ServerStreamTracer {
+    static final ScopedValue<GrpcCallAccount> STARTING = ScopedValue.newInstance();
+
+    /// The prefix of a gRPC message: a compression flag and the length.
+    private static final int PREFIX_BYTES = 5;
+
+    private static final int BYTES_PER_FRAME = 128;
+
+    private final GrpcConnectionAccount connection;
+    private final long baseBytes;
+
+    // Guarded by this.
+    private int references = 1;
+    private long inputBytes;
+    private long frameOverheadBytes;
+    private boolean keepsInput;
+    private boolean isLoggedIn;
+
+    /// @param baseBytes already reserved
+    GrpcCallAccount(GrpcConnectionAccount connection, long baseBytes) {
+        this.connection = connection;
+        this.baseBytes = baseBytes;
+    }
+
+    /// Returns the account of the call that is starting. Call it in `startCall`.
+    public static GrpcCallAccount current() {
+        return STARTING.get();
+    }
+
+    /// Returns the event loop of the call's connection.
+    public ScheduledExecutorService loop() {
+        return connection.loop();
+    }
+
+    /// Reports that the client is authenticated. Its connection then uses the larger budget, and is
+    /// not closed for a new one while this call is open.
+    public synchronized void onLogin() {
+        if (references > 0 && !isLoggedIn) {
+            isLoggedIn = true;
+            connection.onLogin();
+        }
+    }
+
+    /// Keeps the call counted during work that goes on if the client cancels, such as a password
+    /// check. Returns the idempotent action that ends the hold.
+    public synchronized Runnable hold() {
+        if (references == 0) {
+            return () -> {};
+        }
+        references++;
+        AtomicBoolean isReleased = new AtomicBoolean();
+        return () -> {
+            if (!isReleased.getAndSet(true)) {
+                release();
+            }
+        };
+    }
+
+    /// Counts received messages until the call ends.
+    synchronized void keepInput() {
+        keepsInput = true;
+    }
+
+    synchronized boolean tryReserveFrame(int bytes) {
+        if (!connection.tryReserveInput((long) bytes + BYTES_PER_FRAME, inputBytes)) {
+            return false;
+        }
+        inputBytes += bytes;
+        frameOverheadBytes += BYTES_PER_FRAME;
+        return true;
+    }
+
+    @Override
+    public synchronized void inboundMessageRead(
+            int number, long wireBytes, long uncompressedBytes) {
+        if (references > 0 && !keepsInput && inputBytes > 0) {
+            long bytes = Math.min(inputBytes, PREFIX_BYTES + wireBytes);
+            long overhead = frameOverheadBytes * bytes / inputBytes;
+            inputBytes -= bytes;
+            frameOverheadBytes -= overhead;
+            connection.release(bytes + overhead);
+        }
+    }
+
+    synchronized void release() {
+        if (--references == 0) {
+            connection.release(baseBytes + inputBytes + frameOverheadBytes);
+            if (isLoggedIn) {
+                connection.onLoggedInCallEnded();
+            }
+        }
+    }
+}

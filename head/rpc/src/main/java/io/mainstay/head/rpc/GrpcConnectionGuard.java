@@ -1,0 +1,113 @@
+package io.mainstay.head.rpc;
+
+import io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.grpc.netty.InternalProtocolNegotiator;
+import io.grpc.netty.InternalProtocolNegotiators;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.ssl.SslContext;
+import io.netty.util.AsciiString;
+
+import org.jspecify.annotations.Nullable;
+
+import java.net.InetSocketAddress;
+
+/// Applies the [GrpcBudget] to a new connection, and charges its decoder's buffers while a frame is
+/// incomplete. It is the first handler of the pipeline, and confined to the event loop.
+final class GrpcConnectionGuard extends ChannelInboundHandlerAdapter {
+    /// An incomplete frame of up to 16 KiB, the read that it arrived with, and a header block.
+    private static final int DECODER_BYTES = 64 << 10;
+
+    private final GrpcBudget budget;
+    private final boolean isTls;
+    private final GrpcHttp2ConnectionHandler http2;
+    private final ChannelHandler negotiation;
+    private final Http2FrameScanner scanner = new Http2FrameScanner();
+    private @Nullable GrpcConnectionAccount account;
+    private boolean hasIncompleteInput;
+    private boolean isDecoderCharged;
+
+    private GrpcConnectionGuard(
+            GrpcBudget budget,
+            boolean isTls,
+            GrpcHttp2ConnectionHandler http2,
+            ChannelHandler negotiation) {
+        this.budget = budget;
+        this.isTls = isTls;
+        this.http2 = http2;
+        this.negotiation = negotiation;
+    }
+
+    /// Returns a negotiator that guards each connection. gRPC has no other access to a connection's pipeline.
+    static InternalProtocolNegotiator.ProtocolNegotiator negotiator(
+            GrpcBudget budget, @Nullable SslContext tls) {
+        var delegate =
+                tls == null
+                        ? InternalProtocolNegotiators.serverPlaintext()
+                        : InternalProtocolNegotiators.serverTls(tls);
+        return new InternalProtocolNegotiator.ProtocolNegotiator() {
+            @Override
+            public AsciiString scheme() {
+                return delegate.scheme();
+            }
+
+            @Override
+            public ChannelHandler newHandler(GrpcHttp2ConnectionHandler http2) {
+                return new GrpcConnectionGuard(
+                        budget, tls != null, http2, delegate.newHandler(http2));
+            }
+
+            @Override
+            public void close() {
+                delegate.close();
+            }
+        };
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        GrpcConnectionAccount opened = new GrpcConnectionAccount(budget, context);
+        if (!(context.channel().localAddress() instanceof InetSocketAddress local)
+                || !budget.connections().admit(opened, local.getPort(), isTls)) {
+            context.close();
+            return;
+        }
+        account = opened;
+        context.channel().closeFuture().addListener(_ -> onClosed(opened));
+        GrpcStreamGuard.install(context.pipeline(), http2, opened);
+        http2.setDiscardAfterReads(1);
+        // The cumulator sees the bytes after decryption.
+        http2.setCumulator(
+                (allocator, buffered, received) -> {
+                    scanner.scan(received);
+                    hasIncompleteInput = scanner.isIncomplete();
+                    return ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(
+                            allocator, buffered, received);
+                });
+        context.pipeline().addAfter(context.name(), null, negotiation);
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        if (account != null && hasIncompleteInput != isDecoderCharged) {
+            if (isDecoderCharged) {
+                account.release(DECODER_BYTES);
+                isDecoderCharged = false;
+            } else if (account.tryReserveDecoder(DECODER_BYTES)) {
+                isDecoderCharged = true;
+            } else {
+                context.close();
+            }
+        }
+        context.fireChannelReadComplete();
+    }
+
+    private void onClosed(GrpcConnectionAccount closed) {
+        account = null;
+        budget.connections().release(closed);
+        closed.release(isDecoderCharged ? DECODER_BYTES : 0);
+        closed.onClosed();
+    }
+}

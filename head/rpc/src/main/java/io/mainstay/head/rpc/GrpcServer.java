@@ -1,0 +1,195 @@
+package io.mainstay.head.rpc;
+
+import io.grpc.Metadata;
+import io.grpc.Server;
+import io.grpc.ServerBuilder;
+import io.grpc.ServerStreamTracer;
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyServerBuilder;
+import io.mainstay.common.setting.SettingValues;
+import io.mainstay.head.base.Endpoint;
+import io.mainstay.head.base.Head;
+import io.mainstay.head.base.HeadContext;
+import io.mainstay.head.base.HeadPort;
+import io.mainstay.head.base.PortUnavailableException;
+import io.mainstay.head.base.TlsKeyFiles;
+import io.mainstay.head.base.TlsKeyMaterial;
+import io.mainstay.head.base.TlsSettings;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.FixedRecvByteBufAllocator;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+import javax.net.ssl.SSLException;
+
+/// Serves a gRPC protocol on one or more ports, with TLS, keepalive and the node's limits on
+/// connections and memory. Handlers run on the connection's event loop and must not block.
+public final class GrpcServer implements Head {
+    private static final Logger LOG = LoggerFactory.getLogger(GrpcServer.class);
+
+    /// The gRPC logger that reports each failed connection with a stack trace. The strong reference
+    /// keeps its filter from being garbage collected.
+    private static final java.util.logging.Logger TRANSPORT_LOG =
+            java.util.logging.Logger.getLogger("io.grpc.netty.NettyServerTransport.connections");
+
+    /// The gRPC logger that reports each HTTP/2 stream error with a stack trace. A client can cause
+    /// thousands a second, by opening more streams than it may.
+    private static final java.util.logging.Logger STREAM_LOG =
+            java.util.logging.Logger.getLogger("io.grpc.netty.NettyServerHandler");
+
+    static {
+        STREAM_LOG.setFilter(logRecord -> !(logRecord.getThrown() instanceof Http2Exception));
+        TRANSPORT_LOG.setFilter(
+                logRecord -> {
+                    Throwable cause = logRecord.getThrown();
+                    LOG.info(
+                            "Closed a gRPC connection: {}",
+                            cause instanceof Http2Exception
+                                    ? "the client did not send valid HTTP/2"
+                                    : cause == null ? "" : cause.getClass().getSimpleName());
+                    return false;
+                });
+    }
+
+    /// Silent connections are pinged at this interval, so that half-open ones get closed.
+    private static final long PING_SECONDS = 20;
+
+    private static final long IDLE_SECONDS = 120;
+    private static final long HANDSHAKE_SECONDS = 10;
+    private static final long CLOSE_SECONDS = 2;
+
+    /// A connection reads this much at a time, which keeps the frame decoder's buffer small.
+    private static final int MAX_READ_BYTES = 16 << 10;
+
+    private static final ServerStreamTracer.Factory ACCOUNTS =
+            new ServerStreamTracer.Factory() {
+                @Override
+                public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+                    return GrpcCallAccount.current();
+                }
+            };
+
+    /// The limits that depend on the protocol.
+    public record CallLimits(int messageBytes, int metadataBytes, int callsPerConnection) {}
+
+    private final GrpcBudget budget;
+    private final CallLimits limits;
+    private final Consumer<ServerBuilder<?>> protocol;
+    private final List<Server> servers = new CopyOnWriteArrayList<>();
+    private final List<Endpoint> endpoints = new CopyOnWriteArrayList<>();
+
+    /// @param protocol adds the services to the server of each port
+    public GrpcServer(CallLimits limits, Consumer<ServerBuilder<?>> protocol) {
+        this(GrpcBudget.SHARED, limits, protocol);
+    }
+
+    GrpcServer(GrpcBudget budget, CallLimits limits, Consumer<ServerBuilder<?>> protocol) {
+        this.budget = budget;
+        this.limits = limits;
+        this.protocol = protocol;
+    }
+
+    /// Opens one of the node's ports if it is enabled. Closes all ports if that fails.
+    public void listen(HeadContext context, HeadPort port) throws PortUnavailableException {
+        SettingValues settings = context.settings();
+        if (port.isEnabled(settings)) {
+            listen(
+                    port.id(),
+                    context.host(),
+                    port.port(settings),
+                    port.acceptsPlaintext(settings) ? null : context.tls(),
+                    TlsSettings.clientCa(settings));
+        }
+    }
+
+    /// Opens a port. Closes all ports if that fails.
+    ///
+    /// @param tls `null` for plaintext
+    /// @param clientCa PEM file with the CAs of client certificates, or `null` to request none
+    public void listen(
+            String id, String host, int port, @Nullable TlsKeyFiles tls, @Nullable Path clientCa)
+            throws PortUnavailableException {
+        try {
+            Server server =
+                    build(
+                                    new InetSocketAddress(host, port),
+                                    tls == null ? null : sslContext(tls, clientCa))
+                            .start();
+            servers.add(server);
+            endpoints.add(new Endpoint(id, tls == null ? "http" : "https", host, server.getPort()));
+        } catch (SSLException
+                | TlsKeyMaterial.InvalidFileException
+                | IllegalArgumentException invalid) {
+            close();
+            throw PortUnavailableException.of(id, host, port, invalid);
+        } catch (IOException failed) {
+            close();
+            throw PortUnavailableException.of(
+                    id, host, port, failed.getCause() == null ? failed : failed.getCause());
+        }
+    }
+
+    private Server build(InetSocketAddress address, @Nullable SslContext tls) {
+        NettyServerBuilder builder =
+                NettyServerBuilder.forAddress(address)
+                        .directExecutor()
+                        .protocolNegotiator(GrpcConnectionGuard.negotiator(budget, tls))
+                        .addStreamTracerFactory(ACCOUNTS)
+                        .withChildOption(
+                                ChannelOption.RECVBUF_ALLOCATOR,
+                                new FixedRecvByteBufAllocator(MAX_READ_BYTES).maxMessagesPerRead(1))
+                        .maxInboundMessageSize(limits.messageBytes())
+                        .maxInboundMetadataSize(limits.metadataBytes())
+                        .maxConcurrentCallsPerConnection(limits.callsPerConnection())
+                        .permitKeepAliveTime(1, TimeUnit.SECONDS)
+                        .permitKeepAliveWithoutCalls(true)
+                        .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
+                        .keepAliveTimeout(PING_SECONDS / 2, TimeUnit.SECONDS)
+                        .maxConnectionIdle(IDLE_SECONDS, TimeUnit.SECONDS)
+                        .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS);
+        protocol.accept(builder);
+        return builder.build();
+    }
+
+    private static SslContext sslContext(TlsKeyFiles files, @Nullable Path clientCa)
+            throws SSLException, TlsKeyMaterial.InvalidFileException {
+        TlsKeyMaterial keys = TlsKeyMaterial.read("certificate", "key", files);
+        SslContextBuilder builder = SslContextBuilder.forServer(keys.key(), keys.chain());
+        if (clientCa != null) {
+            builder.trustManager(clientCa.toFile()).clientAuth(ClientAuth.OPTIONAL);
+        }
+        return GrpcSslContexts.configure(builder).build();
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.copyOf(endpoints);
+    }
+
+    /// Stops accepting calls and cancels the open ones. Idempotent.
+    @Override
+    public void close() {
+        servers.forEach(Server::shutdownNow);
+        try {
+            for (Server server : servers) {
+                server.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

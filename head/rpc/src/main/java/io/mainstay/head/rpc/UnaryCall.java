@@ -1,0 +1,177 @@
+package io.mainstay.head.rpc;
+
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import io.mainstay.access.api.Principal;
+import io.mainstay.head.base.AuthResult;
+import io.mainstay.head.base.Authenticator;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+
+/// A gRPC call with one request and one response. It counts against the node's memory limits until
+/// its handler responds, even if the client cancels it. Confined to the connection's event loop.
+public final class UnaryCall {
+    private static final Logger LOG = LoggerFactory.getLogger(UnaryCall.class);
+    private static final long REQUEST_TIMEOUT_SECONDS = 30;
+    private static final Status NOT_ONE_MESSAGE =
+            Status.INVALID_ARGUMENT.withDescription("The request must contain exactly one message");
+
+    /// Handles the request of an authenticated client, and must end the call in bounded time.
+    public interface Handler {
+        void handle(UnaryCall call, Principal principal, byte[] request);
+    }
+
+    private final ServerCall<byte[], byte[]> call;
+    private final GrpcCallAccount account = GrpcCallAccount.current();
+    private Runnable releaseHold = () -> {};
+    private boolean isEnded;
+
+    private UnaryCall(ServerCall<byte[], byte[]> call) {
+        this.call = call;
+    }
+
+    /// Defines a method for a [GrpcServer].
+    public static ServerMethodDefinition<byte[], byte[]> method(
+            String service, String name, Authenticator authenticator, Handler handler) {
+        return ServerMethodDefinition.create(
+                MethodDescriptor.newBuilder(BytesMarshaller.INSTANCE, BytesMarshaller.INSTANCE)
+                        .setType(MethodDescriptor.MethodType.UNARY)
+                        .setFullMethodName(MethodDescriptor.generateFullMethodName(service, name))
+                        .build(),
+                (call, headers) -> new UnaryCall(call).start(authenticator, headers, handler));
+    }
+
+    private RequestReader start(Authenticator authenticator, Metadata headers, Handler handler) {
+        account.keepInput();
+        RequestReader reader = new RequestReader(handler);
+        Runnable release = account.hold();
+        GrpcLogin.authenticate(
+                authenticator,
+                call,
+                headers,
+                result -> {
+                    if (result instanceof AuthResult.Granted) {
+                        account.onLogin();
+                    }
+                    release.run();
+                    execute(() -> reader.onAuthenticated(result));
+                });
+        return reader;
+    }
+
+    /// Runs a task on the call's event loop, and fails the call if it throws. Callable from any thread.
+    public void execute(Runnable task) {
+        try {
+            account.loop().execute(() -> runSafely(task));
+        } catch (RejectedExecutionException stopped) {
+            LOG.debug("Dropped a gRPC response: the server has stopped", stopped);
+        }
+    }
+
+    private void runSafely(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException error) {
+            LOG.error("Failed to handle {}", call.getMethodDescriptor().getFullMethodName(), error);
+            end(Status.INTERNAL);
+        }
+    }
+
+    public void respond(byte[] response) {
+        if (!isEnded) {
+            call.sendHeaders(new Metadata());
+            call.sendMessage(response);
+        }
+        end(Status.OK);
+    }
+
+    /// Ends the call, unless it has ended.
+    public void end(Status status) {
+        releaseHold.run();
+        if (!isEnded) {
+            isEnded = true;
+            call.close(status, new Metadata());
+        }
+    }
+
+    private final class RequestReader extends ServerCall.Listener<byte[]> {
+        private final Handler handler;
+        private final ScheduledFuture<?> timeout;
+        private @Nullable Principal principal;
+        private byte @Nullable [] request;
+
+        RequestReader(Handler handler) {
+            this.handler = handler;
+            this.timeout =
+                    account.loop()
+                            .schedule(this::onTimeout, REQUEST_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        }
+
+        private void onTimeout() {
+            end(
+                    Status.DEADLINE_EXCEEDED.withDescription(
+                            "The request was not received within %d s"
+                                    .formatted(REQUEST_TIMEOUT_SECONDS)));
+        }
+
+        void onAuthenticated(AuthResult result) {
+            switch (result) {
+                case AuthResult.Granted(Principal user) -> {
+                    principal = user;
+                    // One more than allowed, to detect it.
+                    call.request(2);
+                }
+                case AuthResult.Denied _ ->
+                        end(
+                                Status.UNAUTHENTICATED.withDescription(
+                                        "Authentication required: send valid credentials in the 'authorization' metadata."));
+                case AuthResult.NeedsFullCheck _, AuthResult.Unavailable _ ->
+                        end(
+                                Status.UNAVAILABLE.withDescription(
+                                        "Too many pending password checks or failed logins; retry in a second."));
+            }
+        }
+
+        @Override
+        public void onMessage(byte[] message) {
+            if (request != null) {
+                end(NOT_ONE_MESSAGE);
+            }
+            request = message;
+        }
+
+        @Override
+        public void onHalfClose() {
+            timeout.cancel(false);
+            Principal user = principal;
+            byte[] message = request;
+            request = null;
+            if (user == null || message == null) {
+                end(NOT_ONE_MESSAGE);
+            } else if (!isEnded) {
+                releaseHold = account.hold();
+                runSafely(() -> handler.handle(UnaryCall.this, user, message));
+            }
+        }
+
+        @Override
+        public void onCancel() {
+            isEnded = true;
+            timeout.cancel(false);
+        }
+
+        @Override
+        public void onComplete() {
+            timeout.cancel(false);
+        }
+    }
+}
