@@ -99,7 +99,10 @@ function List() {
                         <Text value={each.name} />
                       </a>
                     </th>
-                    <td class="number" data-label="partitions">{count(each.partitions)}</td>
+                    <td class="number" data-label="partitions">
+                      {count(each.partitions)}
+                      {each.unavailablePartitions > 0 && ` (${count(each.unavailablePartitions)} unavailable)`}
+                    </td>
                     <td class="number" data-label="records">{count(each.records)}</td>
                     <td class="number" data-label="size">{bytes(each.bytes)}</td>
                   </tr>
@@ -148,12 +151,17 @@ function NewTopic({ close }: { close: () => void }) {
       close={close}
       run={async (fields) => {
         const name = textOf(fields, "name");
-        await topicApi.put(name, { partitions: Number(textOf(fields, "partitions")), settings: settingsOf(textOf(fields, "settings")) });
+        await topicApi.put(name, {
+          partitions: Number(textOf(fields, "partitions")),
+          replicationFactor: Number(textOf(fields, "factor")),
+          settings: settingsOf(textOf(fields, "settings")),
+        });
         location.hash = link("topics", "topics", name);
       }}
     >
       <Field label="Name" name="name" required />
       <Field label="Partitions" name="partitions" type="number" value={1} min={1} required />
+      <Field label="Replication factor" name="factor" type="number" value={3} min={1} required note="1, 3 or 5; 2 gives 3, and 4 gives 5" />
       <Field label="Settings" name="settings" rows={3} placeholder={EXAMPLE} note="name=value, one per line" />
     </Dialog>
   );
@@ -166,7 +174,7 @@ function TopicPage({ name }: { name: string }) {
   useLive();
   const { value: topic, notFound, problem } = usePolled("topic " + name, () => topicApi.one(name), 0, POLL_INTERVAL_MS);
   const [openDialog, setOpenDialog] = useState<OpenDialog>("");
-  const ends = topic === null ? null : topic.partitions.reduce((sum, each) => sum + (each.end ?? 0), 0);
+  const ends = topic === null || topic.partitions.some((each) => each.end === null) ? null : topic.partitions.reduce((sum, each) => sum + (each.end ?? 0), 0);
   const written = useRateSamples(ends, topic);
   const close = () => setOpenDialog("");
   return (
@@ -236,6 +244,9 @@ function Partitions({ topic }: { topic: TopicDetails }) {
             <th scope="col" class="number">Start offset</th>
             <th scope="col" class="number">End offset</th>
             <th scope="col" class="number">Size</th>
+            <th scope="col" class="number">Leader</th>
+            <th scope="col">Replicas</th>
+            <th scope="col">In sync</th>
           </tr>
         </thead>
         <tbody>
@@ -245,6 +256,9 @@ function Partitions({ topic }: { topic: TopicDetails }) {
               <td class="number">{shown(each.start)}</td>
               <td class="number">{shown(each.end)}</td>
               <td class="number">{shown(each.bytes, bytes)}</td>
+              <td class="number">{each.leader < 0 ? "none" : each.leader}</td>
+              <td>{each.replicas.join(", ")}</td>
+              <td>{each.inSyncReplicas.join(", ")}</td>
             </tr>
           ))}
         </tbody>

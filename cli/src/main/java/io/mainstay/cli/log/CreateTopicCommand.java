@@ -2,8 +2,11 @@ package io.mainstay.cli.log;
 
 import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
+import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
 import io.mainstay.cli.NamespaceOption;
+
+import org.jspecify.annotations.Nullable;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,6 +38,13 @@ class CreateTopicCommand extends AdminCommand {
     private int partitions;
 
     @Option(
+            names = "--replication-factor",
+            paramLabel = "N",
+            description =
+                    "Replicas of each partition: 1, 3 or 5 (default: 3). It cannot be changed later.")
+    private @Nullable Integer factor;
+
+    @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
             description = "A Kafka topic config, such as retention.ms; may be repeated.")
@@ -51,7 +61,16 @@ class CreateTopicCommand extends AdminCommand {
             body.put("partitions", partitions);
         }
         body.put("settings", settings);
-        printResult(client.put(path(), body), "topic " + name + " " + outcome());
+        if (factor != null) {
+            body.put("replicationFactor", factor);
+        }
+        Object response = client.put(path(), body);
+        String effective =
+                factor == null
+                        ? ""
+                        : " with replication factor "
+                                + CliJson.member(client.get(path()), "replicationFactor");
+        printResult(response, "topic " + name + " " + outcome() + effective);
         return ExitCode.OK;
     }
 

@@ -33,13 +33,16 @@ final class ListTopicsCommand extends AdminCommand {
     }
 
     private static TextTable table(@Nullable Object response) {
-        TextTable table = new TextTable("topic", "partitions", "records", "bytes");
+        TextTable table =
+                new TextTable("topic", "partitions", "records", "bytes", "factor", "unavailable");
         for (Object item : CliJson.list(response, "items")) {
             table.row(
                     CliJson.member(item, "name"),
                     CliJson.member(item, "partitions"),
                     CliJson.member(item, "records"),
-                    CliJson.member(item, "bytes"));
+                    CliJson.member(item, "bytes"),
+                    CliJson.member(item, "replicationFactor"),
+                    CliJson.member(item, "unavailablePartitions"));
         }
         return table;
     }

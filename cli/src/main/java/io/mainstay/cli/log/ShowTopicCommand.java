@@ -13,11 +13,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
+import java.util.stream.Collectors;
+
 /// `mainstay topic show`
 @Command(
         name = "show",
         description =
-                "Shows the partitions of a topic with their start and end offsets. With -o json, also its configuration.",
+                "Shows the partitions of a topic with their offsets, leaders and replicas. With -o json, also its configuration.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay topic show orders"})
 final class ShowTopicCommand extends AdminCommand {
@@ -35,14 +37,25 @@ final class ShowTopicCommand extends AdminCommand {
     }
 
     private static TextTable table(@Nullable Object response) {
-        TextTable table = new TextTable("partition", "start", "end", "bytes");
+        TextTable table =
+                new TextTable(
+                        "partition", "start", "end", "bytes", "leader", "replicas", "in sync");
         for (Object item : CliJson.list(response, "partitions")) {
             table.row(
                     CliJson.member(item, "partition"),
                     CliJson.member(item, "start"),
                     CliJson.member(item, "end"),
-                    CliJson.member(item, "bytes"));
+                    CliJson.member(item, "bytes"),
+                    CliJson.member(item, "leader"),
+                    nodeIds(item, "replicas"),
+                    nodeIds(item, "inSyncReplicas"));
         }
         return table;
+    }
+
+    private static String nodeIds(@Nullable Object partition, String field) {
+        return CliJson.list(partition, field).stream()
+                .map(String::valueOf)
+                .collect(Collectors.joining(","));
     }
 }

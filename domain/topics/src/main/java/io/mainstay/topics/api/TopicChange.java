@@ -10,8 +10,17 @@ public sealed interface TopicChange {
     String name();
 
     /// @param partitions at least 1
-    record Create(String name, int partitions, Map<String, String> settings)
-            implements TopicChange {}
+    /// @param replicationFactor 0 for the default; see [ReplicationStatus#effectiveFactor]
+    record Create(String name, int partitions, Map<String, String> settings, int replicationFactor)
+            implements TopicChange {
+        public Create(String name, int partitions, Map<String, String> settings) {
+            this(name, partitions, settings, 0);
+        }
+
+        public Create withFactor(int factor) {
+            return new Create(name, partitions, settings, factor);
+        }
+    }
 
     /// Deletes the topic with all its records.
     record Delete(String name) implements TopicChange {}

@@ -18,6 +18,7 @@ public sealed interface TopicChangeOutcome {
         BAD_NAME,
         BAD_PARTITIONS,
         BAD_SETTING,
+        BAD_REPLICATION_FACTOR,
         /// A later retry may succeed.
         UNAVAILABLE,
         /// The namespace has reached its quota of topics or partitions.

@@ -10,7 +10,8 @@ import java.util.UUID;
 /// raft group.
 public sealed interface TopicMetadataCommand {
 
-    /// A change that a client requested.
+    /// A change that a client requested. A new topic goes to the least loaded raft groups with its
+    /// replication factor; with the factor 0, its partitions are placed by the hash of its name.
     ///
     /// @param id the id to give a new topic, because a state machine must not generate random
     ///     numbers

@@ -87,9 +87,12 @@ public final class TopicMetadataCommandCodec {
     private static ByteBuffer encodeChange(UUID id, TopicChange change, int kindOffset) {
         FieldWriter out = begin(id);
         switch (change) {
-            case Create(String name, int partitions, var settings) -> {
+            case Create(String name, int partitions, var settings, int factor) -> {
                 out.number(CREATE + kindOffset).text(name).number(partitions);
                 write(settings, out);
+                if (factor != 0 && kindOffset == ENFORCED) {
+                    out.number(factor);
+                }
             }
             case Delete(String name) -> out.number(DELETE + kindOffset).text(name);
             case Grow(String name, int partitions) ->
@@ -126,7 +129,12 @@ public final class TopicMetadataCommandCodec {
         boolean legacy = kind <= CONFIGURE;
         TopicChange change =
                 switch (legacy ? kind : kind - ENFORCED) {
-                    case CREATE -> new Create(name, (int) in.number(), withoutNulls(read(in)));
+                    case CREATE ->
+                            new Create(
+                                    name,
+                                    (int) in.number(),
+                                    withoutNulls(read(in)),
+                                    in.hasMore() ? (int) in.number() : 0);
                     case DELETE -> new Delete(name);
                     case GROW -> new Grow(name, (int) in.number());
                     case CONFIGURE -> new Configure(name, read(in));

@@ -83,7 +83,11 @@ public final class NamespacedTopicStore implements TopicStore {
         String stored = StoredNames.of(namespace, change.name());
         return switch (change) {
             case TopicChange.Create create ->
-                    new TopicChange.Create(stored, create.partitions(), create.settings());
+                    new TopicChange.Create(
+                            stored,
+                            create.partitions(),
+                            create.settings(),
+                            create.replicationFactor());
             case TopicChange.Delete _ -> new TopicChange.Delete(stored);
             case TopicChange.Grow grow -> new TopicChange.Grow(stored, grow.partitions());
             case TopicChange.Configure configure ->

@@ -2,6 +2,7 @@ package io.mainstay.topics.rules;
 
 import io.mainstay.common.Check;
 import io.mainstay.common.QualifiedName;
+import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicChange.Configure;
 import io.mainstay.topics.api.TopicChange.Create;
@@ -44,9 +45,10 @@ public final class TopicRules {
     public static @Nullable Rejected validate(
             TopicChange change, @Nullable TopicView current, boolean legacy) {
         return switch (change) {
-            case Create(String name, int partitions, var settings) -> {
+            case Create(String name, int partitions, var settings, int factor) -> {
                 Rejected rejection = validateName(QualifiedName.nameOf(name));
                 rejection = rejection == null ? validatePartitions(partitions) : rejection;
+                rejection = rejection == null ? validateFactor(factor) : rejection;
                 yield rejection == null ? validateSettings(settings, Map.of(), legacy) : rejection;
             }
             case Delete _ -> null;
@@ -60,10 +62,10 @@ public final class TopicRules {
     /// Returns the change with its values in canonical spelling. It must have passed [#validate].
     public static TopicChange canonical(TopicChange change) {
         return switch (change) {
-            case Create(String name, int partitions, var given) -> {
+            case Create(String name, int partitions, var given, int factor) -> {
                 Map<String, String> settings = new TreeMap<>();
                 given.forEach((key, value) -> settings.put(key, canonical(key, value)));
-                yield new Create(name, partitions, settings);
+                yield new Create(name, partitions, settings, factor);
             }
             case Configure(String name, var given) -> {
                 Map<String, @Nullable String> settings = new TreeMap<>();
@@ -123,6 +125,15 @@ public final class TopicRules {
                         Reason.BAD_PARTITIONS,
                         "Partition count must be between 1 and %d, but is %d"
                                 .formatted(MAX_PARTITIONS, partitions));
+    }
+
+    private static @Nullable Rejected validateFactor(int factor) {
+        return factor >= 0 && factor <= DataGroups.MAX_FACTOR
+                ? null
+                : new Rejected(
+                        Reason.BAD_REPLICATION_FACTOR,
+                        "Replication factor %d is not supported (allowed: 1, 3 or 5; 2 gives 3, and 4 gives 5)"
+                                .formatted(factor));
     }
 
     /// As in Kafka, removing an unknown key is not an error.

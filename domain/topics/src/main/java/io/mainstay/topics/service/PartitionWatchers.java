@@ -50,7 +50,7 @@ final class PartitionWatchers {
                 });
     }
 
-    /// Notifies every watcher, because a replica has left this node.
+    /// Notifies every watcher, because a replica or its leadership has left this node.
     void notifyAllPartitions() {
         byPartition.keySet().forEach(this::notifyChanged);
     }

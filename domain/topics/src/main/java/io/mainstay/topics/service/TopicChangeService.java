@@ -5,6 +5,7 @@ import io.mainstay.common.QualifiedName;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.placement.GroupProvisioner;
 import io.mainstay.kernel.runtime.CommandWriter;
 import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.platform.Platform;
@@ -24,6 +25,7 @@ import io.mainstay.topics.state.TopicsMachine;
 import org.jspecify.annotations.Nullable;
 
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -42,6 +44,7 @@ final class TopicChangeService {
     private final IntSupplier formatLevel;
     private final Function<TopicView, CompletableFuture<Void>> awaitOpen;
     private final ReplicationStatus replicas;
+    private final GroupProvisioner provisioner;
     private final CommandWriter<TopicChangeOutcome> changes;
 
     TopicChangeService(
@@ -50,7 +53,9 @@ final class TopicChangeService {
             TopicsMachine topics,
             IntSupplier formatLevel,
             Function<TopicView, CompletableFuture<Void>> awaitOpen,
-            ReplicationStatus replicas) {
+            ReplicationStatus replicas,
+            GroupProvisioner provisioner) {
+        this.provisioner = provisioner;
         this.platform = platform;
         this.topics = topics;
         this.formatLevel = formatLevel;
@@ -62,7 +67,17 @@ final class TopicChangeService {
     CompletableFuture<TopicChangeOutcome> dryRun(TopicChange change) {
         TopicChangeOutcome rejected = validate(change);
         return CompletableFuture.completedFuture(
-                rejected == null ? topics.dryRun(command(change)) : rejected);
+                rejected == null ? topics.dryRun(command(withoutFactor(change))) : rejected);
+    }
+
+    private static TopicChange withoutFactor(TopicChange change) {
+        return change instanceof TopicChange.Create create ? create.withFactor(0) : change;
+    }
+
+    private static boolean isInternal(TopicChange change) {
+        String name = QualifiedName.nameOf(change.name());
+        return name.equals(ConsumerGroupCoordinator.TOPIC)
+                || name.equals(TransactionCoordinator.TOPIC);
     }
 
     private boolean isLegacyCluster() {
@@ -81,8 +96,7 @@ final class TopicChangeService {
     private static @Nullable TopicChangeOutcome validateInternalTopic(TopicChange change) {
         String name = QualifiedName.nameOf(change.name());
         String namespace = QualifiedName.namespaceOf(change.name());
-        if (!name.equals(ConsumerGroupCoordinator.TOPIC)
-                && !name.equals(TransactionCoordinator.TOPIC)) {
+        if (!isInternal(change)) {
             return null;
         }
         String maxBytes = TopicSetting.MAX_MESSAGE_BYTES.key();
@@ -128,6 +142,40 @@ final class TopicChangeService {
         if (rejected != null) {
             return CompletableFuture.completedFuture(rejected);
         }
+        if (!(change instanceof TopicChange.Create create) || isInternal(change)) {
+            return propose(withoutFactor(change));
+        }
+        CompletableFuture<TopicChangeOutcome> created =
+                isLegacyCluster() ? propose(withoutFactor(create)) : provisionAndCreate(create);
+        return created.thenApply(
+                outcome -> {
+                    if (outcome instanceof TopicChangeOutcome.Done(TopicView topic)) {
+                        TopicSettingWarnings.logFactor(
+                                topic, create.replicationFactor(), replicas.factor(topic));
+                    }
+                    return outcome;
+                });
+    }
+
+    private CompletableFuture<TopicChangeOutcome> provisionAndCreate(TopicChange.Create create) {
+        return provisioner
+                .ensureGroups(create.replicationFactor())
+                .handle(
+                        (factor, failure) ->
+                                failure == null
+                                        ? propose(create.withFactor(factor))
+                                        : unavailable(failure))
+                .thenCompose(outcome -> outcome);
+    }
+
+    private static CompletableFuture<TopicChangeOutcome> unavailable(Throwable failure) {
+        Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
+        return CompletableFuture.completedFuture(
+                new TopicChangeOutcome.Rejected(
+                        TopicChangeOutcome.Reason.UNAVAILABLE, String.valueOf(cause.getMessage())));
+    }
+
+    private CompletableFuture<TopicChangeOutcome> propose(TopicChange change) {
         CompletableFuture<TopicChangeOutcome> result = new CompletableFuture<>();
         TopicMetadataCommand command = command(change);
         write(

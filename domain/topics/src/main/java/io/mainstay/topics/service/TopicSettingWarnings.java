@@ -43,4 +43,15 @@ final class TopicSettingWarnings {
                     topic.name());
         }
     }
+
+    /// @param requested 0 for the default
+    static void logFactor(TopicView topic, int requested, int factor) {
+        if (requested != 0 && requested != factor) {
+            LOG.warn(
+                    "Topic '{}' has replication factor {} instead of the requested {}: the factor is 1, 3 or 5, at least the cluster's minimum, and 3 until an upgrade is finalized",
+                    topic.name(),
+                    factor,
+                    requested);
+        }
+    }
 }

@@ -2,7 +2,7 @@ package io.mainstay.topics.service;
 
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
-import io.mainstay.kernel.runtime.LeaderContext;
+import io.mainstay.kernel.placement.GroupProvisioner;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.platform.Platform;
@@ -101,7 +101,8 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
             IntSupplier formatLevel,
             ReplicatedService<PartitionsMachine, AppendOutcome> partitions,
             Function<String, SortedMap<Integer, String>> remoteEndpoints,
-            ReplicaTracker replicas) {
+            ReplicaTracker replicas,
+            GroupProvisioner provisioner) {
         this.replicas = replicas;
         this.remoteEndpoints = remoteEndpoints;
         this.platform = platform;
@@ -136,7 +137,8 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
                         topics,
                         formatLevel,
                         topic -> offsets.awaitOpen(topic, reconciler.open(topic)),
-                        replicas);
+                        replicas,
+                        provisioner);
         for (int i = 1; i <= READERS; i++) {
             workers.add(new WorkerPool(platform.threads(), "mainstay-topic-reader-" + i, 1));
         }
@@ -163,10 +165,11 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
         partitions.onLeader(
                 _ -> {
                     reconciler.requestReconcile();
-                    return LeaderContext.NOTHING_TO_CLOSE;
+                    // Sends waiting consumers to the next leader.
+                    return watches::notifyAllPartitions;
                 });
         runtime.every(TICK, this::tick);
-        runtime.every(ServiceRuntime.TICK, reconciler::reconcileIfNeeded);
+
         this.retention =
                 platform.threads()
                         .every(
@@ -182,6 +185,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
 
     private void tick() {
         offsets.tick();
+        reconciler.reconcileIfNeeded();
         replicas.poll();
         reconciler.releaseWaitersWithoutReplica();
     }

@@ -11,6 +11,7 @@ import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.placement.GroupDirectory;
+import io.mainstay.kernel.placement.GroupProvisioner;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.kernel.runtime.ServiceRuntime;
@@ -66,7 +67,10 @@ public final class TopicsDomain implements Domain {
     private TopicsDomain(DomainContext context, NamespaceLimits limits) {
         this.limits = limits;
         this.context = context;
-        this.topics = new TopicsMachine(() -> context.placement().applied().queues());
+        this.topics =
+                new TopicsMachine(
+                        () -> context.placement().applied().queues(),
+                        context.dataGroups()::applied);
         this.data =
                 TopicServices.create(
                         group ->
@@ -121,7 +125,11 @@ public final class TopicsDomain implements Domain {
                         () -> context.placement().placement().level(),
                         data.partitions(),
                         brokers::remoteEndpoints,
-                        replicas);
+                        replicas,
+                        factor ->
+                                context.services()
+                                        .get(GroupProvisioner.class)
+                                        .ensureGroups(factor));
         service = topicStore;
         if (!topicStore.start(STARTUP_TIMEOUT)) {
             throw new IOException(

@@ -7,6 +7,8 @@ import io.mainstay.common.QualifiedName;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.placement.DataGroup;
+import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.topics.api.ArrivalMark;
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicChange.Configure;
@@ -47,16 +49,22 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
     private static final int SNAPSHOT_VERSION = 2;
 
     private final Supplier<SlotMap> slots;
+    private final Supplier<DataGroups> placement;
     private final TreeMap<String, TopicView> topics = new TreeMap<>();
     private final List<Consumer<TopicsView>> listeners = new CopyOnWriteArrayList<>();
     private int created;
     private boolean changed;
     private volatile TopicsView view = TopicsView.NONE;
 
-    /// @param slots supplies the slot map that assigns new partitions to raft groups. It is state
-    ///     of `meta`, as of the command being applied
-    public TopicsMachine(Supplier<SlotMap> slots) {
+    /// Both arguments supply state of `meta`, as of the command being applied.
+    public TopicsMachine(Supplier<SlotMap> slots, Supplier<DataGroups> placement) {
         this.slots = slots;
+        this.placement = placement;
+    }
+
+    /// Creates the machine of a cluster that has only the raft groups of its slot map.
+    public TopicsMachine(Supplier<SlotMap> slots) {
+        this(slots, () -> DataGroups.initial(slots.get().groups()));
     }
 
     /// Returns the topics as of the last published command. Any thread.
@@ -108,7 +116,7 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
                 TopicView topic = topics.remove(name);
                 yield topic == null ? notFound(name) : new Done(topic);
             }
-            case Grow(String name, int partitions) -> grow(name, partitions);
+            case Grow(String name, int partitions) -> grow(name, partitions, legacy);
             case Configure configure -> configure(configure, legacy);
         };
     }
@@ -142,34 +150,43 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
                     Reason.EXISTS,
                     "Topic '" + QualifiedName.nameOf(request.name()) + "' already exists");
         }
+        int factor = request.replicationFactor();
+        List<Integer> groups =
+                assignRaftGroups(request.name(), factor, List.of(), request.partitions());
+        if (groups.size() < request.partitions()) {
+            return noGroups(factor);
+        }
         return put(
                 new TopicView(
                         QualifiedName.namespaceOf(request.name()),
                         QualifiedName.nameOf(request.name()),
                         id,
                         ++created,
-                        assignRaftGroups(request.name(), List.of(), request.partitions()),
+                        groups,
                         sorted(request.settings()),
                         legacy,
                         Map.of()));
     }
 
-    /// A topic's partitions use consecutive slots, which spreads them over all raft groups.
-    private List<Integer> assignRaftGroups(String topic, List<Integer> before, int partitions) {
-        List<Integer> groups = new ArrayList<>(before);
-        SlotMap map = slots.get();
-        int first = SlotMap.slotOf("topics", topic);
-        for (int i = before.size(); i < partitions; i++) {
-            groups.add(map.groupOfSlot((first + i) % SlotMap.SLOTS));
-        }
-        return List.copyOf(groups);
+    private List<Integer> assignRaftGroups(
+            String topic, int factor, List<Integer> before, int partitions) {
+        return factor == 0
+                ? PartitionPlacer.bySlot(slots.get(), topic, before, partitions)
+                : PartitionPlacer.byLoad(
+                        placement.get(), topics.values(), factor, topic, before, partitions);
+    }
+
+    private static Rejected noGroups(int factor) {
+        return new Rejected(
+                Reason.UNAVAILABLE,
+                "No raft group has replication factor %d now; retry later".formatted(factor));
     }
 
     private static Map<String, String> sorted(Map<String, String> settings) {
         return Collections.unmodifiableMap(new TreeMap<>(settings));
     }
 
-    private TopicChangeOutcome grow(String name, int partitions) {
+    private TopicChangeOutcome grow(String name, int partitions, boolean legacy) {
         TopicView topic = topics.get(name);
         if (topic == null) {
             return notFound(name);
@@ -180,13 +197,19 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
                     "Topic '%s' already has %d partitions; the new count (%d) must be higher"
                             .formatted(topic.name(), topic.partitions(), partitions));
         }
+        DataGroup first = placement.get().find(topic.raftGroups().getFirst());
+        int factor = first == null || (legacy && topic.legacy()) ? 0 : first.factor();
+        List<Integer> groups = assignRaftGroups(name, factor, topic.raftGroups(), partitions);
+        if (groups.size() < partitions) {
+            return noGroups(factor);
+        }
         return put(
                 new TopicView(
                         topic.namespace(),
                         topic.name(),
                         topic.id(),
                         topic.number(),
-                        assignRaftGroups(name, topic.raftGroups(), partitions),
+                        groups,
                         topic.settings(),
                         topic.legacy(),
                         topic.arrivalMarks()));

@@ -95,8 +95,8 @@ final class SimulatedBroker {
                         () -> FormatLevel.NEWEST,
                         data.partitions(),
                         others::remoteEndpoints,
-                        new ReplicaTracker(
-                                host.groups(), others, directory, () -> PLACEMENT, null));
+                        new ReplicaTracker(host.groups(), others, directory, () -> PLACEMENT, null),
+                        _ -> CompletableFuture.completedFuture(DataGroups.DEFAULT_FACTOR));
         try {
             // Its tasks run as later events, so there is nothing to wait for.
             topicStore.start(Duration.ZERO);

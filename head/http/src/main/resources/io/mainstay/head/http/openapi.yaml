@@ -1381,6 +1381,7 @@ paths:
               type: object
               properties:
                 partitions: { type: integer, minimum: 1 }
+                replicationFactor: { type: integer, minimum: 1, maximum: 5, description: "Default 3. Raised to 1, 3 or 5, and to the cluster's minimum. It cannot be changed later." }
                 settings: { type: object, additionalProperties: { type: string } }
       responses:
         "200":
@@ -3995,31 +3996,37 @@ components:
       properties:
         name: { type: string }
     Topic:
-      description: "A topic, with the size of its replicas on this node."
+      description: "A topic, with the size of one replica of each partition."
       type: object
-      required: [name, partitions, records, bytes]
+      required: [name, partitions, replicationFactor, records, bytes, unavailablePartitions]
       properties:
         name: { type: string }
         partitions: { type: integer }
         records: { type: integer }
         bytes: { type: integer }
+        replicationFactor: { type: integer, description: "1, 3 or 5. A cluster with fewer nodes keeps fewer replicas." }
+        unavailablePartitions: { type: integer, description: "The partitions that count with their last known size, or not at all." }
     TopicDetails:
       description: The partitions and settings of a topic.
       type: object
-      required: [name, id, partitions, changed, settings]
+      required: [name, id, replicationFactor, partitions, changed, settings]
       properties:
         name: { type: string }
         id: { type: string }
+        replicationFactor: { type: integer }
         partitions: { type: array, items: { $ref: "#/components/schemas/Partition" } }
         changed: { type: object, additionalProperties: { type: string }, description: The settings that were set explicitly. }
         settings: { type: object, additionalProperties: { type: string }, description: All effective settings. }
     Partition:
-      description: A partition of a topic. Its offsets and size are null if it is not available on this node.
+      description: A partition of a topic. Its offsets and size are null if it is unavailable.
       type: object
-      required: [partition, raftGroup, start, end, bytes]
+      required: [partition, raftGroup, leader, replicas, inSyncReplicas, start, end, bytes]
       properties:
         partition: { type: integer }
         raftGroup: { type: integer }
+        leader: { type: integer, description: "A node id, or -1." }
+        replicas: { type: array, items: { type: integer } }
+        inSyncReplicas: { type: array, items: { type: integer } }
         start: { type: [integer, "null"] }
         end: { type: [integer, "null"] }
         bytes: { type: [integer, "null"] }

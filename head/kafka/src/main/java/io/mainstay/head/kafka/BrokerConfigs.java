@@ -21,8 +21,7 @@ import java.util.List;
 /// Describes a node with the keys of a Kafka broker. All are read-only.
 record BrokerConfigs(KafkaConfig config, TopicStore logs, BrokerAddresses brokers) {
 
-    /// The largest number of replicas that a partition has.
-    private static final int MAX_REPLICAS = 3;
+    private static final int INTERNAL_TOPIC_FACTOR = 3;
 
     private record Entry(String key, ConfigType type, Object value) {}
 
@@ -108,7 +107,9 @@ record BrokerConfigs(KafkaConfig config, TopicStore logs, BrokerAddresses broker
     }
 
     private List<Entry> entries(KafkaCall call) {
-        int replicas = Math.min(MAX_REPLICAS, logs.replication().nodes().size());
+        int nodes = logs.replication().nodes().size();
+        int replicas = Math.min(INTERNAL_TOPIC_FACTOR, nodes);
+        int defaultFactor = Math.min(logs.replication().effectiveFactor(0), nodes);
         List<Entry> all = new ArrayList<>(FIXED);
         TOPIC_DEFAULTS.forEach(
                 one -> all.add(new Entry(one.key(), one.type(), one.setting().defaultValue())));
@@ -119,7 +120,7 @@ record BrokerConfigs(KafkaConfig config, TopicStore logs, BrokerAddresses broker
                         config.autoCreateTopics()));
         all.add(new Entry("broker.id", ConfigType.INT, logs.nodeId()));
         all.add(new Entry("node.id", ConfigType.INT, logs.nodeId()));
-        all.add(new Entry("default.replication.factor", ConfigType.INT, replicas));
+        all.add(new Entry("default.replication.factor", ConfigType.INT, defaultFactor));
         all.add(new Entry("offsets.topic.replication.factor", ConfigType.SHORT, replicas));
         all.add(new Entry("transaction.state.log.replication.factor", ConfigType.SHORT, replicas));
 

@@ -121,7 +121,7 @@ record ListOffsetsCall(TopicStore logs) {
                                             .ifPresent(record -> set(call, record, result)))
                     .exceptionally(
                             failure -> {
-                                result.setErrorCode(errorOf(failure).code());
+                                result.setErrorCode(errorOf(failure, topic, index).code());
                                 return null;
                             });
         }
@@ -129,7 +129,10 @@ record ListOffsetsCall(TopicStore logs) {
         return DONE;
     }
 
-    private static Errors errorOf(Throwable failure) {
+    private Errors errorOf(Throwable failure, TopicView topic, int partition) {
+        if (logs.leaderOffsets(topic, partition) == null) {
+            return Errors.NOT_LEADER_OR_FOLLOWER;
+        }
         return failure.getCause() instanceof TimeoutException
                 ? Errors.REQUEST_TIMED_OUT
                 : Errors.KAFKA_STORAGE_ERROR;

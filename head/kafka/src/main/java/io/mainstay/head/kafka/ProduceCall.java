@@ -227,8 +227,8 @@ record ProduceCall(TopicStore logs, TopicResolver topics) {
 
     private static Errors error(AppendOutcome.Reason reason, short version) {
         return switch (reason) {
-            case NO_PARTITION -> Errors.UNKNOWN_TOPIC_OR_PARTITION;
-            case NOT_LEADER -> Errors.NOT_LEADER_OR_FOLLOWER;
+            // The topic has the partition, so its leader has yet to open it or has just deleted it.
+            case NO_PARTITION, NOT_LEADER -> Errors.NOT_LEADER_OR_FOLLOWER;
             case CORRUPT -> Errors.CORRUPT_MESSAGE;
             case INVALID -> Errors.INVALID_RECORD;
             case INVALID_TIMESTAMP -> Errors.INVALID_TIMESTAMP;

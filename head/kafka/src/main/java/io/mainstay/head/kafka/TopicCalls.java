@@ -1,5 +1,6 @@
 package io.mainstay.head.kafka;
 
+import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicChangeOutcome;
 import io.mainstay.topics.api.TopicSetting;
@@ -50,7 +51,7 @@ import java.util.function.Supplier;
 /// Creates and deletes topics, and adds partitions. Requests are validated in Kafka's order.
 ///
 /// A replication factor or assignment is checked against all nodes, including those that are down.
-/// It does not place anything: every partition has the replicas of its raft group.
+/// An assignment sets only the partition count and the factor: the cluster chooses the nodes.
 record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
 
     private static final int FIRST_DELETE_VERSION_WITH_IDS = 6;
@@ -73,7 +74,7 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
                                     apply(
                                             toCreateChange(requireSingle(sameTopic)),
                                             request.validateOnly()),
-                            topic -> describe(topic, result),
+                            topic -> describe(topic, sameTopic.getFirst(), result),
                             (error, message) ->
                                     result.setErrorCode(error.code()).setErrorMessage(message)));
         }
@@ -100,7 +101,14 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
         }
         int partitions =
                 topic.assignments().isEmpty() ? partitions(topic) : partitionsFromAssignment(topic);
-        return new TopicChange.Create(name, partitions, settings);
+        return new TopicChange.Create(name, partitions, settings, requestedFactor(topic));
+    }
+
+    /// Returns 0 for the default.
+    private static int requestedFactor(CreatableTopic topic) {
+        return topic.assignments().isEmpty()
+                ? Math.max(0, topic.replicationFactor())
+                : topic.assignments().iterator().next().brokerIds().size();
     }
 
     private int partitions(CreatableTopic topic) {
@@ -149,11 +157,14 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
         }
     }
 
-    private void describe(TopicView topic, CreatableTopicResult result) {
+    private void describe(TopicView topic, CreatableTopic requested, CreatableTopicResult result) {
+        ReplicationStatus replication = logs.replication();
+        boolean isDryRun = logs.topics().topic(topic.id()) == null;
+        int hosts = isDryRun ? replication.nodes().size() : replication.replicas(topic, 0).size();
+        int factor = replication.effectiveFactor(requestedFactor(requested));
         result.setTopicId(TopicResolver.id(topic))
                 .setNumPartitions(topic.partitions())
-                .setReplicationFactor(
-                        (short) Math.max(1, logs.replication().replicas(topic, 0).size()))
+                .setReplicationFactor((short) Math.clamp(hosts, 1, factor))
                 .setConfigs(configs(topic));
     }
 
@@ -313,6 +324,7 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
             case NOT_FOUND -> Errors.UNKNOWN_TOPIC_OR_PARTITION;
             case BAD_NAME -> Errors.INVALID_TOPIC_EXCEPTION;
             case BAD_PARTITIONS -> Errors.INVALID_PARTITIONS;
+            case BAD_REPLICATION_FACTOR -> Errors.INVALID_REPLICATION_FACTOR;
             case BAD_SETTING -> Errors.INVALID_CONFIG;
             case UNAVAILABLE -> Errors.NOT_CONTROLLER;
             case QUOTA_EXCEEDED -> Errors.POLICY_VIOLATION;

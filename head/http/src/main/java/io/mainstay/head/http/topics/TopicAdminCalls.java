@@ -11,6 +11,7 @@ import io.mainstay.head.http.router.NamedJson;
 import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.PartitionOffsets;
+import io.mainstay.topics.api.ReplicationStatus;
 import io.mainstay.topics.api.TopicChange;
 import io.mainstay.topics.api.TopicChangeOutcome;
 import io.mainstay.topics.api.TopicSetting;
@@ -23,6 +24,7 @@ import io.vertx.core.http.HttpMethod;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -34,6 +36,8 @@ final class TopicAdminCalls {
     private static final String TOPICS = "/api/v1/messaging/topics";
     private static final String TOPIC = TOPICS + "/{topic}";
     private static final String RECORDS = TOPIC + "/partitions/{partition}/records";
+
+    private static final int MAX_FACTOR = 5;
 
     private TopicAdminCalls() {}
 
@@ -84,51 +88,107 @@ final class TopicAdminCalls {
 
     private static void listTopics(AdminRequest request, TopicNamespace namespace) {
         TopicStore logs = namespace.store();
-        List<TopicJson> items = new ArrayList<>();
-        for (TopicView topic : logs.topics().all()) {
-            long records = 0;
-            long bytes = 0;
-            for (int i = 0; i < topic.partitions(); i++) {
-                PartitionOffsets position = logs.localOffsets(topic, i);
-                records += position == null ? 0 : position.end() - position.start();
-                bytes += position == null ? 0 : position.bytes();
-            }
-            items.add(new TopicJson(topic.name(), topic.partitions(), records, bytes));
-        }
-        ListPager.of(TopicJson.class, TopicJson::name).respond(request, items);
+        Collection<TopicView> topics = logs.topics().all();
+        logs.currentOffsets(
+                        topics.stream().flatMap(topic -> topic.partitionIds().stream()).toList())
+                .thenAccept(
+                        request.onLoop(
+                                offsets ->
+                                        ListPager.of(TopicJson.class, TopicJson::name)
+                                                .respond(
+                                                        request,
+                                                        topics.stream()
+                                                                .map(
+                                                                        topic ->
+                                                                                summarize(
+                                                                                        logs, topic,
+                                                                                        offsets))
+                                                                .toList())));
     }
 
-    private static @Nullable TopicView findTopic(AdminRequest request, TopicStore logs) {
-        TopicView topic = logs.topics().topic(request.pathParam(0));
-        if (topic == null) {
-            request.respondError(
-                    404, "no-topic", "topic not found: '" + request.pathParam(0) + "'", "");
+    private static TopicJson summarize(
+            TopicStore logs, TopicView topic, Map<Long, PartitionOffsets> offsets) {
+        long records = 0;
+        long bytes = 0;
+        int unavailable = 0;
+        for (int i = 0; i < topic.partitions(); i++) {
+            PartitionOffsets position = offsets.get(topic.partitionId(i));
+            if (position == null) {
+                unavailable++;
+                position = logs.recentOffsets(topic, i);
+            }
+            records += position == null ? 0 : position.end() - position.start();
+            bytes += position == null ? 0 : position.bytes();
         }
-        return topic;
+        return new TopicJson(
+                topic.name(),
+                topic.partitions(),
+                logs.replication().factor(topic),
+                records,
+                bytes,
+                unavailable);
+    }
+
+    /// Looks up the topic of the path, which may have just been created through another node.
+    ///
+    /// @param then runs on the request's event loop
+    static void findTopic(
+            AdminRequest request, TopicStore logs, Consumer<@Nullable TopicView> then) {
+        String name = request.pathParam(0);
+        TopicView known = logs.topics().topic(name);
+        if (known != null) {
+            then.accept(known);
+        } else {
+            logs.awaitCurrentTopics()
+                    .thenAccept(request.onLoop(_ -> then.accept(logs.topics().topic(name))));
+        }
+    }
+
+    private static void withTopic(AdminRequest request, TopicStore logs, Consumer<TopicView> then) {
+        findTopic(
+                request,
+                logs,
+                topic -> {
+                    if (topic == null) {
+                        request.respondError(
+                                404,
+                                "no-topic",
+                                "topic not found: '" + request.pathParam(0) + "'",
+                                "");
+                    } else {
+                        then.accept(topic);
+                    }
+                });
     }
 
     private static void showTopic(AdminRequest request, TopicNamespace namespace) {
         TopicStore logs = namespace.store();
-        TopicView topic = findTopic(request, logs);
-        if (topic == null) {
-            return;
-        }
+        withTopic(
+                request,
+                logs,
+                topic ->
+                        logs.currentOffsets(topic.partitionIds())
+                                .thenApply(offsets -> details(logs, topic, offsets))
+                                .thenAccept(request.onLoop(json -> request.respond(200, json))));
+    }
+
+    private static TopicDetailsJson details(
+            TopicStore logs, TopicView topic, Map<Long, PartitionOffsets> offsets) {
         List<PartitionJson> partitions = new ArrayList<>();
         for (int i = 0; i < topic.partitions(); i++) {
-            partitions.add(PartitionJson.of(topic, i, logs.localOffsets(topic, i)));
+            partitions.add(PartitionJson.of(logs, topic, i, offsets.get(topic.partitionId(i))));
         }
         Map<String, String> settings = new TreeMap<>();
         for (TopicSetting setting : TopicSetting.values()) {
             settings.put(setting.key(), topic.setting(setting));
         }
-        request.respond(
-                200,
-                new TopicDetailsJson(
-                        topic.name(),
-                        topic.id().toString(),
-                        partitions,
-                        topic.settings(),
-                        settings));
+        return new TopicDetailsJson(
+                topic.name(),
+                topic.id().toString(),
+                logs.replication().factor(topic),
+                partitions,
+                topic.settings(),
+                settings);
     }
 
     /// Creates the topic or, if it exists, adds partitions and applies the given settings.
@@ -139,6 +199,7 @@ final class TopicAdminCalls {
                 body -> {
                     int partitions = body.intValue("partitions", 1, Integer.MAX_VALUE, 0);
                     Map<String, String> settings = body.stringMap("settings");
+                    int factor = body.intValue("replicationFactor", 1, MAX_FACTOR, 0);
                     body.rejectUnknownFields();
                     String name = request.pathParam(0);
                     TopicView existing = logs.topics().topic(name);
@@ -150,12 +211,15 @@ final class TopicAdminCalls {
                             settings)) {
                         return;
                     }
+                    if (existing != null && factor != 0) {
+                        requireFactor(logs.replication(), existing, factor);
+                    }
                     if (existing == null) {
                         int partitionCount = Math.max(1, partitions);
                         change(
                                 request,
                                 namespace,
-                                new TopicChange.Create(name, partitionCount, settings));
+                                new TopicChange.Create(name, partitionCount, settings, factor));
                     } else if (partitions != 0 && partitions != existing.partitions()) {
                         change(
                                 request,
@@ -166,6 +230,18 @@ final class TopicAdminCalls {
                         configure(request, namespace, name, settings);
                     }
                 });
+    }
+
+    private static void requireFactor(ReplicationStatus replication, TopicView topic, int requested)
+            throws BadRequestException {
+        int factor = replication.factor(topic);
+        if (factor != requested && factor != replication.effectiveFactor(requested)) {
+            throw new BadRequestException(
+                    "replicationFactor",
+                    "the replication factor of topic '%s' is %d and cannot be changed"
+                            .formatted(topic.name(), factor),
+                    Integer.toString(factor));
+        }
     }
 
     private static boolean authorizePut(
@@ -205,9 +281,11 @@ final class TopicAdminCalls {
     private static void delete(AdminRequest request, TopicNamespace namespace) {
         TopicStore logs = namespace.store();
         if (new KafkaAclGuard(namespace.acls())
-                        .authorizeTopic(request, KafkaAcl.DELETE, "delete", request.pathParam(0))
-                && findTopic(request, logs) != null) {
-            change(request, namespace, new TopicChange.Delete(request.pathParam(0)));
+                .authorizeTopic(request, KafkaAcl.DELETE, "delete", request.pathParam(0))) {
+            withTopic(
+                    request,
+                    logs,
+                    topic -> change(request, namespace, new TopicChange.Delete(topic.name())));
         }
     }
 
@@ -257,7 +335,7 @@ final class TopicAdminCalls {
         return switch (reason) {
             case EXISTS, QUOTA_EXCEEDED -> 409;
             case NOT_FOUND -> 404;
-            case BAD_NAME, BAD_PARTITIONS, BAD_SETTING -> 400;
+            case BAD_NAME, BAD_PARTITIONS, BAD_SETTING, BAD_REPLICATION_FACTOR -> 400;
             case UNAVAILABLE -> 503;
         };
     }

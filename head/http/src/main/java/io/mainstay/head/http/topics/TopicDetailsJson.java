@@ -10,6 +10,7 @@ import java.util.Map;
 record TopicDetailsJson(
         String name,
         String id,
+        int replicationFactor,
         List<PartitionJson> partitions,
         Map<String, String> changed,
         Map<String, String> settings) {}

@@ -18,6 +18,7 @@ import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -32,34 +33,62 @@ final class TopicRecordCalls {
 
     private TopicRecordCalls() {}
 
+    private record Selection(String from, long sinceMs, String key, int count, int bodyBytes) {}
+
     static void browse(AdminRequest request, TopicStore logs) throws BadRequestException {
-        TopicView topic = logs.topics().topic(request.pathParam(0));
+        String from = request.query("from", "latest");
+        Selection selection =
+                new Selection(
+                        from,
+                        parseSinceMs(from),
+                        request.query("key", ""),
+                        request.query("count", DEFAULT_COUNT, MAX_COUNT),
+                        request.query("bodyBytes", DEFAULT_BODY_BYTES, MAX_BODY_BYTES));
+        TopicAdminCalls.findTopic(
+                request, logs, topic -> findPartition(request, logs, topic, selection));
+    }
+
+    private static void findPartition(
+            AdminRequest request, TopicStore logs, @Nullable TopicView topic, Selection selection) {
         String partition = request.pathParam(1);
         int index = partition.matches("\\d{1,9}") ? Integer.parseInt(partition) : -1;
-        boolean exists = topic != null && index >= 0 && topic.hasPartition(index);
-        PartitionOffsets position =
-                topic == null || !exists ? null : logs.localOffsets(topic, index);
-        if (topic == null || position == null) {
-            request.respondError(
-                    exists ? 503 : 404,
-                    "no-partition",
-                    "partition %s of topic '%s' does not exist or is not available on this node"
-                            .formatted(partition, request.pathParam(0)),
-                    "");
+        String subject = "partition %s of topic '%s'".formatted(partition, request.pathParam(0));
+        if (topic == null || !topic.hasPartition(index)) {
+            request.respondError(404, "no-partition", subject + " does not exist", "");
             return;
         }
-        int count = request.query("count", DEFAULT_COUNT, MAX_COUNT);
-        String from = request.query("from", "latest");
-        String key = request.query("key", "");
+        Consumer<Map<Long, PartitionOffsets>> onOffsets =
+                offsets -> {
+                    PartitionOffsets position = offsets.get(topic.partitionId(index));
+                    if (position == null) {
+                        request.respondError(
+                                503, "no-partition", subject + " has no reachable leader", "");
+                    } else {
+                        search(request, logs, topic, index, position, selection);
+                    }
+                };
+        logs.currentOffsets(List.of(topic.partitionId(index)))
+                .thenAccept(request.onLoop(onOffsets));
+    }
+
+    private static void search(
+            AdminRequest request,
+            TopicStore logs,
+            TopicView topic,
+            int index,
+            PartitionOffsets position,
+            Selection selection) {
         RecordSearch search =
                 new RecordSearch(
                         topic,
                         index,
-                        startOffset(from, position, count),
-                        parseSinceMs(from),
-                        key.isEmpty() ? null : key.getBytes(StandardCharsets.UTF_8),
-                        count,
-                        request.query("bodyBytes", DEFAULT_BODY_BYTES, MAX_BODY_BYTES));
+                        startOffset(selection.from, position, selection.count),
+                        selection.sinceMs,
+                        selection.key.isEmpty()
+                                ? null
+                                : selection.key.getBytes(StandardCharsets.UTF_8),
+                        selection.count,
+                        selection.bodyBytes);
         AdminAuditLog.log(
                 request.principal(),
                 "browsing records of topic "

@@ -1,0 +1,57 @@
+package io.mainstay.head.kafka;
+
+import io.mainstay.topics.api.TopicStore;
+
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+
+/// Delays a request until this node has every topic change that another node has acknowledged, so
+/// that a client never finds its new topic unknown. Without a quorum of `meta`, the request is
+/// served from the last known topics.
+record TopicMetadataBarrier(TopicStore logs) {
+    /// The requests for which clients do not retry an unknown topic.
+    static final Set<ApiKeys> KEYS =
+            Set.of(
+                    ApiKeys.METADATA,
+                    ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
+                    ApiKeys.DESCRIBE_CONFIGS,
+                    ApiKeys.CREATE_PARTITIONS);
+
+    BiConsumer<KafkaCall, KafkaPermissions> wrap(BiConsumer<KafkaCall, KafkaPermissions> handler) {
+        return (call, permissions) -> {
+            Runnable handle = () -> handler.accept(call, permissions);
+            if (logs.replication().nodes().size() == 1 || isRoutineRefresh(call)) {
+                handle.run();
+            } else {
+                var _ =
+                        logs.awaitCurrentTopics()
+                                .thenRunAsync(
+                                        () -> KafkaRequestDispatcher.run(call, handle),
+                                        call.loop());
+            }
+        };
+    }
+
+    /// Producers and consumers must find new leaders even while `meta` has none.
+    private boolean isRoutineRefresh(KafkaCall call) {
+        return call.request().data() instanceof MetadataRequestData request
+                && (request.topics() == null || request.topics().stream().allMatch(this::isKnown));
+    }
+
+    private boolean isKnown(MetadataRequestTopic topic) {
+        Uuid id = topic.topicId();
+        return (topic.name() != null && logs.topics().topic(topic.name()) != null)
+                || logs.topics()
+                                .topic(
+                                        new UUID(
+                                                id.getMostSignificantBits(),
+                                                id.getLeastSignificantBits()))
+                        != null;
+    }
+}
