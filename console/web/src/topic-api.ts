@@ -14,7 +14,7 @@ export const topicApi = {
   list: () => items<Topic>("messaging/topics"),
   one: (topic: string) => call<TopicDetails>("GET", "messaging/topics/" + path(topic)),
   /** Creates the topic, or updates the given fields. */
-  put: (topic: string, body: { partitions?: number; settings?: Record<string, string> }) =>
+  put: (topic: string, body: { partitions?: number; replicationFactor?: number; settings?: Record<string, string> }) =>
     call<unknown>("PUT", "messaging/topics/" + path(topic), body),
   remove: (topic: string) => call<unknown>("DELETE", "messaging/topics/" + path(topic)),
   /**

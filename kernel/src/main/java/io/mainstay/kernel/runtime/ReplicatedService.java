@@ -267,12 +267,6 @@ public final class ReplicatedService<M extends StateMachine<?, R>, R> implements
                 .toList();
     }
 
-    /// Whether [#locals] covers all [#dataGroups]. Otherwise, what is missing on this node may
-    /// exist on another.
-    public boolean hostsAllDataGroups() {
-        return runtime != null && replicas.keySet().containsAll(dataGroups());
-    }
-
     /// Writes a client's command to a group. `done` is called once, on any thread. If the group has
     /// had a [#serving] replica, its views include the change by then.
     public void write(int group, EncodedCommand command, Consumer<Result<R>> done) {

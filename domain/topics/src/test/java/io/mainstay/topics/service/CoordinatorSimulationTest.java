@@ -34,8 +34,8 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/// Runs Kafka's group coordinator and the transaction coordinator on three nodes, under crashes,
-/// network partitions, leader changes, rejected writes and full disks.
+/// Runs Kafka's group coordinator and the transaction coordinator under crashes, network
+/// partitions, leader changes, replica moves, rejected writes and full disks.
 ///
 /// - A fetched offset is never older than an acknowledged commit.
 /// - A transaction's offsets and records are visible if and only if it was committed.
@@ -47,7 +47,7 @@ class CoordinatorSimulationTest {
 
     @Test
     void offsetsAndTransactionsHoldUnderEveryFault() {
-        run("offsetsAndTransactionsHoldUnderEveryFault", 3, EVERY_FAULT);
+        run("offsetsAndTransactionsHoldUnderEveryFault", 3, 3, EVERY_FAULT);
     }
 
     @Test
@@ -55,15 +55,33 @@ class CoordinatorSimulationTest {
         run(
                 "offsetsAndTransactionsHoldWhileLeadersChange",
                 1,
+                3,
                 () -> FaultMix.onlyNewLeaders(6_000, 100));
     }
 
-    private static void run(String test, int seeds, Supplier<FaultMix> faults) {
+    @Test
+    void offsetsAndTransactionsHoldWhileReplicasMove() {
+        Totals totals =
+                run(
+                        "offsetsAndTransactionsHoldWhileReplicasMove",
+                        2,
+                        4,
+                        () -> {
+                            FaultMix mix = EVERY_FAULT.get();
+                            mix.replicaMoveMs = 700;
+                            mix.blackoutMs = 0;
+                            return mix;
+                        });
+        assertThat(totals.remoteAppends).isPositive();
+        assertThat(totals.remoteFetches).isPositive();
+    }
+
+    private static Totals run(String test, int seeds, int nodes, Supplier<FaultMix> faults) {
         Totals totals = new Totals();
         SimulationRunner.run(
                 "domain/topics CoordinatorSimulationTest#" + test,
                 seeds,
-                3,
+                nodes,
                 faults,
                 totals::nextRun);
         totals.countLastRun();
@@ -71,6 +89,7 @@ class CoordinatorSimulationTest {
             assertThat(totals.commits[group]).isGreaterThanOrEqualTo(totals.runs);
             assertThat(totals.fetches[group]).isGreaterThan(10 * totals.runs);
         }
+        return totals;
     }
 
     /// Keeps only the counts of finished runs, since each run holds its journals' buffers.
@@ -78,6 +97,8 @@ class CoordinatorSimulationTest {
         final int[] commits = new int[Clients.GROUPS];
         final int[] fetches = new int[Clients.GROUPS];
         int runs;
+        int remoteAppends;
+        int remoteFetches;
         private Clients last;
 
         Clients nextRun() {
@@ -91,6 +112,8 @@ class CoordinatorSimulationTest {
                 return;
             }
             runs++;
+            remoteAppends += last.ledger.remoteAppends;
+            remoteFetches += last.ledger.remoteFetches;
             for (int group = 0; group < Clients.GROUPS; group++) {
                 commits[group] += last.groups.get(group).commits;
                 fetches[group] += last.groups.get(group).fetches;
@@ -111,7 +134,10 @@ class CoordinatorSimulationTest {
                 List.of(
                         ConsumerGroupCoordinator.TOPIC,
                         TransactionCoordinator.TOPIC,
-                        SimulatedCluster.TOPIC);
+                        SimulatedCluster.TOPIC,
+                        SimulatedStreamClient.TOPIC);
+
+        final SimulatedStreamClient.Ledger ledger = new SimulatedStreamClient.Ledger();
 
         final List<SimulatedConsumerGroup> groups = new ArrayList<>();
         private final List<SimulatedProducer> producers = new ArrayList<>();
@@ -133,7 +159,8 @@ class CoordinatorSimulationTest {
 
         @Override
         public void onNodeStarted(SimHost host) {
-            SimulatedBroker broker = byHost.remove(host);
+            SimulatedBroker broker = byHost.get(host);
+            byHost.keySet().removeIf(other -> other.node() == host.node() && !other.equals(host));
             broker.start(new PeerRpc(links.link(host)));
             if (cluster == null) {
                 cluster = new SimulatedCluster(host);
@@ -141,6 +168,7 @@ class CoordinatorSimulationTest {
             }
             cluster.brokers.put(host.node(), broker);
             host.every(100 * MS, () -> injectRejections(broker));
+            var _ = new SimulatedStreamClient(broker, cluster, ledger);
         }
 
         private void injectRejections(SimulatedBroker broker) {
@@ -190,7 +218,11 @@ class CoordinatorSimulationTest {
             int index = (int) (number % TOPICS.size());
             String topic = TOPICS.get(index);
             int partitions =
-                    topic.equals(SimulatedCluster.TOPIC) ? SimulatedCluster.PARTITIONS : 16;
+                    switch (topic) {
+                        case SimulatedCluster.TOPIC -> SimulatedCluster.PARTITIONS;
+                        case SimulatedStreamClient.TOPIC -> 1;
+                        default -> 16;
+                    };
             TopicMetadataCommand create =
                     new TopicMetadataCommand.Change(
                             new UUID(7, index),

@@ -1,0 +1,91 @@
+package io.mainstay.topics.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mainstay.kernel.cluster.SlotMap;
+import io.mainstay.kernel.placement.DataGroup;
+import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.topics.api.TopicChange;
+import io.mainstay.topics.api.TopicChangeOutcome;
+import io.mainstay.topics.command.TopicMetadataCommand;
+import io.mainstay.topics.command.TopicMetadataCommandCodec;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+
+class PartitionPlacerTest {
+    /// Groups 1 to 6 have the factor 3, two for each leader. Group 7 has the factor 1.
+    private static DataGroups placement() {
+        TreeMap<Integer, DataGroup> groups = new TreeMap<>();
+        for (int id = 1; id <= 6; id++) {
+            groups.put(id, DataGroup.settled(id, 3, List.of(1, 2, 3), 1 + id % 3));
+        }
+        groups.put(7, DataGroup.settled(7, 1, List.of(1), 1));
+        return new DataGroups(groups, 3, 7, 1, Set.of(), Map.of());
+    }
+
+    private final TopicsMachine machine =
+            new TopicsMachine(() -> new SlotMap(3), PartitionPlacerTest::placement);
+
+    private TopicChangeOutcome apply(TopicChange change) {
+        var command = new TopicMetadataCommand.Change(new UUID(1, change.hashCode()), change);
+        return machine.apply(
+                        0,
+                        0,
+                        machine.decode(
+                                TopicMetadataCommandCodec.level(command),
+                                TopicMetadataCommandCodec.encode(command)))
+                .reply();
+    }
+
+    private List<Integer> groupsAfter(TopicChange change) {
+        return ((TopicChangeOutcome.Done) apply(change)).topic().raftGroups();
+    }
+
+    @Test
+    void newPartitionsGoToAddedGroupsThatAreEmpty() {
+        assertThat(groupsAfter(new TopicChange.Create("old", 3, Map.of()))).containsOnly(1, 2, 3);
+        assertThat(groupsAfter(new TopicChange.Create("new", 3, Map.of(), 3)))
+                .containsOnly(4, 5, 6);
+    }
+
+    @Test
+    void addedPartitionsGetOtherLeaders() {
+        apply(new TopicChange.Create("other", 2, Map.of(), 3));
+        apply(new TopicChange.Create("t", 1, Map.of(), 3));
+        apply(new TopicChange.Grow("t", 2));
+        assertThat(groupsAfter(new TopicChange.Grow("t", 3)))
+                .extracting(group -> group % 3)
+                .containsOnly(0, 1, 2);
+    }
+
+    @Test
+    void addedPartitionsKeepTheFactor() {
+        apply(new TopicChange.Create("t", 1, Map.of(), 1));
+        assertThat(groupsAfter(new TopicChange.Grow("t", 2))).containsExactly(7, 7);
+    }
+
+    @Test
+    void factorWithoutGroupsCreatesNoTopic() {
+        assertThat(apply(new TopicChange.Create("t", 1, Map.of(), 5)))
+                .isInstanceOf(TopicChangeOutcome.Rejected.class);
+        machine.publish(0);
+        assertThat(machine.view().all()).isEmpty();
+    }
+
+    @Test
+    void partitionsThatAViewDoesNotKnowYetAreNotDeleted() {
+        apply(new TopicChange.Create("t", 1, Map.of(), 3));
+        machine.publish(0);
+        long added = machine.view().topic("t").partitionId(1);
+        assertThat(machine.view().isDeleted(added)).isFalse();
+        apply(new TopicChange.Delete("t"));
+        machine.publish(0);
+        assertThat(machine.view().isDeleted(added)).isTrue();
+    }
+}
