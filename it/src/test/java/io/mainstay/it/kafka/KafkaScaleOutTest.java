@@ -28,6 +28,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
@@ -261,6 +262,9 @@ class KafkaScaleOutTest {
                         .doesNotHaveDuplicates();
             }
         }
+        NewTopic assigned = new NewTopic("assigned", Map.of(0, List.of(1, 2, 3)));
+        assertThatThrownBy(() -> admin.createTopics(List.of(assigned)).all().get())
+                .hasCauseInstanceOf(InvalidReplicaAssignmentException.class);
         assertThatThrownBy(() -> create("six", 1, 6))
                 .hasCauseInstanceOf(InvalidReplicationFactorException.class);
         assertThat(

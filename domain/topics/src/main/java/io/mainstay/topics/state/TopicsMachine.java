@@ -197,7 +197,10 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
                     "Topic '%s' already has %d partitions; the new count (%d) must be higher"
                             .formatted(topic.name(), topic.partitions(), partitions));
         }
-        DataGroup first = placement.get().find(topic.raftGroups().getFirst());
+        DataGroup first =
+                topic.partitions() == 0
+                        ? null
+                        : placement.get().find(topic.raftGroups().getFirst());
         int factor = first == null || (legacy && topic.legacy()) ? 0 : first.factor();
         List<Integer> groups = assignRaftGroups(name, factor, topic.raftGroups(), partitions);
         if (groups.size() < partitions) {

@@ -51,7 +51,7 @@ import java.util.function.Supplier;
 /// Creates and deletes topics, and adds partitions. Requests are validated in Kafka's order.
 ///
 /// A replication factor or assignment is checked against all nodes, including those that are down.
-/// An assignment sets only the partition count and the factor: the cluster chooses the nodes.
+/// The cluster chooses a partition's nodes, so an assignment is accepted only if all get a replica.
 record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
 
     private static final int FIRST_DELETE_VERSION_WITH_IDS = 6;
@@ -139,11 +139,12 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
             }
         }
         checkAssignments(
-                topic.assignments().stream().map(CreatableReplicaAssignment::brokerIds).toList());
+                topic.assignments().stream().map(CreatableReplicaAssignment::brokerIds).toList(),
+                logs.replication().effectiveFactor(requestedFactor(topic)));
         return partitions;
     }
 
-    private void checkAssignments(List<List<Integer>> assignments) {
+    private void checkAssignments(List<List<Integer>> assignments, int factor) {
         Set<Integer> nodes = logs.replication().nodes();
         for (List<Integer> replicas : assignments) {
             if (replicas.isEmpty()
@@ -154,6 +155,11 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
                         "Each partition needs the same number of distinct replicas among the nodes "
                                 + nodes);
             }
+        }
+        if (factor < nodes.size()) {
+            throw new InvalidReplicaAssignmentException(
+                    "A replica assignment is not supported: the cluster chooses %d of its %d nodes for each partition; omit it"
+                            .formatted(factor, nodes.size()));
         }
     }
 
@@ -257,7 +263,8 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
             checkAssignments(
                     topic.assignments().stream()
                             .map(CreatePartitionsAssignment::brokerIds)
-                            .toList());
+                            .toList(),
+                    logs.replication().factor(existing));
         }
         return new TopicChange.Grow(topic.name(), topic.count());
     }
