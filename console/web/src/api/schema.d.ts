@@ -1321,13 +1321,21 @@ export interface Named {
   name: string;
 }
 /**
- * A topic, with the size of its replicas on this node.
+ * A topic, with the size of one replica of each partition.
  */
 export interface Topic {
   name: string;
   partitions: number;
   records: number;
   bytes: number;
+  /**
+   * 1, 3 or 5. A cluster with fewer nodes keeps fewer replicas.
+   */
+  replicationFactor: number;
+  /**
+   * The partitions that count with their last known size, or not at all.
+   */
+  unavailablePartitions: number;
 }
 /**
  * The partitions and settings of a topic.
@@ -1335,6 +1343,7 @@ export interface Topic {
 export interface TopicDetails {
   name: string;
   id: string;
+  replicationFactor: number;
   partitions: Partition[];
   /**
    * The settings that were set explicitly.
@@ -1350,11 +1359,17 @@ export interface TopicDetails {
   };
 }
 /**
- * A partition of a topic. Its offsets and size are null if it is not available on this node.
+ * A partition of a topic. Its offsets and size are null if it is unavailable.
  */
 export interface Partition {
   partition: number;
   raftGroup: number;
+  /**
+   * A node id, or -1.
+   */
+  leader: number;
+  replicas: number[];
+  inSyncReplicas: number[];
   start: number | null;
   end: number | null;
   bytes: number | null;

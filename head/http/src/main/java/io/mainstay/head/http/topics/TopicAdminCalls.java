@@ -123,9 +123,9 @@ final class TopicAdminCalls {
         return new TopicJson(
                 topic.name(),
                 topic.partitions(),
-                logs.replication().factor(topic),
                 records,
                 bytes,
+                logs.replication().factor(topic),
                 unavailable);
     }
 

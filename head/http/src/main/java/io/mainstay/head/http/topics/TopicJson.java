@@ -6,7 +6,7 @@ package io.mainstay.head.http.topics;
 record TopicJson(
         String name,
         int partitions,
-        int replicationFactor,
         long records,
         long bytes,
+        int replicationFactor,
         int unavailablePartitions) {}
