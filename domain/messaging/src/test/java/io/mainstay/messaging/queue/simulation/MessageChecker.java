@@ -61,6 +61,7 @@ final class MessageChecker {
         long remote;
         long remoteRedelivered;
         long transientPublishes;
+        long replicasRemoved;
 
         @Override
         public String toString() {
@@ -124,6 +125,7 @@ final class MessageChecker {
             remote += other.remote;
             remoteRedelivered += other.remoteRedelivered;
             transientPublishes += other.transientPublishes;
+            replicasRemoved += other.replicasRemoved;
         }
     }
 

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// Simulates queues under all faults at once. Confirmed messages are delivered intact and in order,
 /// redeliveries are marked, and replicas agree. Streams are read without gaps, queues are deleted
@@ -25,6 +26,21 @@ class QueueSimulationTest {
     @Test
     void singleVoterLosesNoMessage() {
         run("singleVoterLosesNoMessage", 2, 1);
+    }
+
+    @Test
+    void movingReplicasLosesNoMessage() {
+        Supplier<FaultMix> faults =
+                () -> {
+                    FaultMix mix = FaultMix.withGoodClocks(5_000, 30);
+                    mix.replicaMoveMs = 300;
+                    return mix;
+                };
+        MessageChecker.Counts counts =
+                run("movingReplicasLosesNoMessage", 1, 4, faults, () -> QueueWorkload.withMoves(4));
+        assertThat(counts.replicasRemoved).isPositive();
+        assertThat(counts.dead).isPositive();
+        assertThat(counts.afterDelay).isPositive();
     }
 
     /// A message passes through a dozen threads and connections, each taking up to a millisecond
@@ -44,21 +60,13 @@ class QueueSimulationTest {
     }
 
     private static MessageChecker.Counts run(String test, int seeds, int nodes) {
-        List<QueueWorkload> runs = new ArrayList<>();
-        MessageChecker.Counts total = new MessageChecker.Counts();
-        SimulationRunner.run(
-                "domain/messaging QueueSimulationTest#" + test,
-                seeds,
-                nodes,
-                () -> FaultMix.withGoodClocks(5_000, 30),
-                () -> {
-                    runs.forEach(run -> total.add(run.messageChecker().counts));
-                    runs.clear();
-                    runs.add(new QueueWorkload(nodes == 1, QueueBugInjector.NONE));
-                    return runs.getFirst();
-                });
-        runs.forEach(run -> total.add(run.messageChecker().counts));
-        System.out.println(total);
+        MessageChecker.Counts total =
+                run(
+                        test,
+                        seeds,
+                        nodes,
+                        () -> FaultMix.withGoodClocks(5_000, 30),
+                        () -> new QueueWorkload(nodes == 1, QueueBugInjector.NONE));
         assertThat(total.confirmed).isGreaterThan(total.sent / 4);
         assertThat(total.redelivered).isPositive();
         assertThat(total.dead).isPositive();
@@ -75,6 +83,30 @@ class QueueSimulationTest {
         assertThat(total.autoDeleted).isPositive();
         assertThat(total.purged).isPositive();
         assertThat(total.transientPublishes).isPositive();
+        return total;
+    }
+
+    private static MessageChecker.Counts run(
+            String test,
+            int seeds,
+            int nodes,
+            Supplier<FaultMix> faults,
+            Supplier<QueueWorkload> workload) {
+        List<QueueWorkload> runs = new ArrayList<>();
+        MessageChecker.Counts total = new MessageChecker.Counts();
+        SimulationRunner.run(
+                "domain/messaging QueueSimulationTest#" + test,
+                seeds,
+                nodes,
+                faults,
+                () -> {
+                    runs.forEach(run -> total.add(run.messageChecker().counts));
+                    runs.clear();
+                    runs.add(workload.get());
+                    return runs.getFirst();
+                });
+        runs.forEach(run -> total.add(run.messageChecker().counts));
+        System.out.println(total);
         return total;
     }
 }

@@ -55,7 +55,7 @@ final class QueueWorkload implements SimWorkload {
     private static final int COMPARE_INTERVAL = 16;
 
     private final LedgerWorkload ledger = new LedgerWorkload();
-    private final SimTopology topology = new SimTopology(DATA_GROUPS);
+    private final SimTopology topology;
     private final MessageChecker messageChecker;
     private final ConsumerChecker consumers;
     private final QueueBugInjector injector;
@@ -63,11 +63,11 @@ final class QueueWorkload implements SimWorkload {
     /// The current or last incarnation of each node.
     private final TreeMap<Integer, SimBroker> brokers = new TreeMap<>();
 
-    private final Map<SimHost, List<QueueMachine>> starting = new IdentityHashMap<>();
+    private final Map<SimHost, Map<Integer, QueueMachine>> machinesByHost = new IdentityHashMap<>();
     private final List<SimQueueClients> clients = new ArrayList<>();
     private final List<TransientQueueClients> transientClients = new ArrayList<>();
     private final List<SimRemoteClients> remoteClients = new ArrayList<>();
-    private final RemoteClientChecker remoteChecker = new RemoteClientChecker(topology);
+    private final RemoteClientChecker remoteChecker;
     private @Nullable SimLinks links;
     private @Nullable SimHost first;
     private boolean healed;
@@ -81,9 +81,21 @@ final class QueueWorkload implements SimWorkload {
 
     /// @param singleVoter whether groups have only one voter
     QueueWorkload(boolean singleVoter, QueueBugInjector injector) {
+        this(singleVoter ? 1 : 3, false, injector);
+    }
+
+    /// Returns a workload for nodes that gain and lose replicas. Dead letters, delayed messages and
+    /// transactions cross raft groups.
+    static QueueWorkload withMoves(int nodes) {
+        return new QueueWorkload(nodes, true, QueueBugInjector.NONE);
+    }
+
+    private QueueWorkload(int nodes, boolean spansGroups, QueueBugInjector injector) {
+        this.topology = new SimTopology(DATA_GROUPS, spansGroups);
         this.injector = injector;
-        this.nodes = singleVoter ? 1 : 3;
-        this.messageChecker = new MessageChecker(topology, singleVoter);
+        this.nodes = nodes;
+        this.remoteChecker = new RemoteClientChecker(topology);
+        this.messageChecker = new MessageChecker(topology, nodes == 1);
         this.consumers = new ConsumerChecker(topology, messageChecker);
     }
 
@@ -161,7 +173,7 @@ final class QueueWorkload implements SimWorkload {
     @Nullable SimBroker anyBroker(RandomGenerator random, int group) {
         List<SimBroker> up = new ArrayList<>();
         for (SimBroker broker : brokers.values()) {
-            if (broker.host.isAlive()) {
+            if (broker.host.isAlive() && broker.replica(group) != null) {
                 up.add(broker);
                 if (broker.host.leadingTerm(group) >= 0 && random.nextInt(8) > 0) {
                     return broker;
@@ -196,7 +208,7 @@ final class QueueWorkload implements SimWorkload {
         List<StateMachine<?, ?>> machines = new ArrayList<>(ledger.machines(host, group));
         if (group > 0) {
             QueueMachine queues = SmallQueueMachines.machine(injector.store(files(host, group)));
-            starting.computeIfAbsent(host, h -> new ArrayList<>()).add(queues);
+            machinesOf(host).put(group, queues);
             machines.add(injector.machine(new RecordingMachine(host, queues, group)));
         }
         return machines;
@@ -338,10 +350,24 @@ final class QueueWorkload implements SimWorkload {
             links = new SimLinks(this, new SplittableRandom(host.random().nextLong()));
             startClients(host.random());
         }
-        SimBroker broker =
-                new SimBroker(host, this, Objects.requireNonNull(starting.remove(host)), injector);
+        SimBroker broker = new SimBroker(host, this, injector);
         brokers.put(host.node(), broker);
-        broker.start();
+        broker.start(machinesOf(host));
+    }
+
+    private Map<Integer, QueueMachine> machinesOf(SimHost host) {
+        machinesByHost.keySet().removeIf(other -> other != host && other.node() == host.node());
+        return machinesByHost.computeIfAbsent(host, _ -> new TreeMap<>());
+    }
+
+    SimRemoteNode newRouter(SimBroker broker) {
+        return new SimRemoteNode(
+                FIRST_REMOTE_NODE + REMOTE_NODES + (int) newNumber(),
+                this,
+                links(),
+                nodes,
+                broker.host.random(),
+                broker);
     }
 
     private void startClients(RandomGenerator random) {
@@ -357,7 +383,7 @@ final class QueueWorkload implements SimWorkload {
         }
         for (int id = FIRST_REMOTE_NODE; id < FIRST_REMOTE_NODE + REMOTE_NODES; id++) {
             RandomGenerator its = new SplittableRandom(random.nextLong());
-            SimRemoteNode node = new SimRemoteNode(id, this, links(), nodes, its);
+            SimRemoteNode node = new SimRemoteNode(id, this, links(), nodes, its, null);
             for (int group = 1; group <= DATA_GROUPS; group++) {
                 remoteClients.add(new SimRemoteClients(this, node, group, its));
             }
@@ -381,6 +407,7 @@ final class QueueWorkload implements SimWorkload {
             long shown = brokers.firstEntry().getValue().host.publishedOffset(group);
             for (SimBroker broker : brokers.values()) {
                 if (!broker.host.isAlive()
+                        || !broker.hosts(group)
                         || broker.host.publishedOffset(group) != shown
                         || !isEmpty(broker.machine(group))) {
                     requireBeforeDeadline("not everything is consumed", this::describePendingWork);

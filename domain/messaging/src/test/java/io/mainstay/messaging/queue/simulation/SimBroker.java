@@ -5,6 +5,7 @@ import static io.mainstay.kernel.group.SimHost.require;
 import io.mainstay.kernel.group.Durability;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.group.ReplicaListener;
 import io.mainstay.kernel.group.SimHost;
 import io.mainstay.messaging.api.OutgoingMessage;
 import io.mainstay.messaging.api.QueueSession;
@@ -37,13 +38,13 @@ import io.mainstay.messaging.service.QueueDiffTracker;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -63,11 +64,16 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
     final SimHost host;
     private final QueueWorkload workload;
     private final SimTopology topology;
-    private final List<QueueMachine> machines;
+
+    /// By group id, like the other maps. The objects of a removed replica stay until the next one is
+    /// added, so clients keep using them.
+    private final Map<Integer, QueueMachine> machines = new TreeMap<>();
+
+    private final Map<Integer, RaftGroup> replicas = new TreeMap<>();
     private final MessageChecker messageChecker;
     private final QueueBugInjector injector;
-    private final List<QueueIngress> ingresses = new ArrayList<>();
-    private final List<QueueDispatcher> dispatchers = new ArrayList<>();
+    private final Map<Integer, QueueIngress> ingresses = new TreeMap<>();
+    private final Map<Integer, QueueDispatcher> dispatchers = new TreeMap<>();
     private final ThrottledQueues throttledQueues = new ThrottledQueues();
     private final QueueDiffTracker known = new QueueDiffTracker();
     private final Map<Long, Long> deletedAtNanos = new HashMap<>();
@@ -82,17 +88,15 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
     private final Map<Long, QueueStats> latest = new HashMap<>();
     private TopologyView visibleTopology;
 
-    /// @param machines the state machines of the data groups
-    SimBroker(
-            SimHost host,
-            QueueWorkload workload,
-            List<QueueMachine> machines,
-            QueueBugInjector injector) {
+    /// Reaches the leaders on other nodes; `null` unless replicas move.
+    private @Nullable SimRemoteNode router;
+
+    SimBroker(SimHost host, QueueWorkload workload, QueueBugInjector injector) {
+
         this.injector = injector;
         this.host = host;
         this.workload = workload;
         this.topology = workload.topology();
-        this.machines = machines;
         this.messageChecker = workload.messageChecker();
         this.uploadIds = new UploadIdGenerator(host.random().nextLong());
         this.visibleTopology = topology.view();
@@ -186,7 +190,7 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
     private final class LocalBackend implements ServedSessionManager.Backend {
         @Override
         public boolean isLeader(int group) {
-            return group <= dispatchers.size() && dispatcher(group).isLeader();
+            return hosts(group) && dispatcher(group).isLeader();
         }
 
         @Override
@@ -217,56 +221,89 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
                 && unackedRecovery.start(group, Math.max(0, host.leadingTerm(group)), then);
     }
 
-    void start() {
-        ProposalBufferPool buffers = new ProposalBufferPool();
-        for (int group = 1; group <= topology.groups; group++) {
-            RaftGroup raftGroup = host.group(group);
-            ingresses.add(new QueueIngress(QueueCommandLog.of(raftGroup), buffers, uploadIds));
-            dispatchers.add(new QueueDispatcher(raftGroup, machines.get(group - 1), this));
+    /// @param created the state machine of each group's newest replica
+    void start(Map<Integer, QueueMachine> created) {
+        if (topology.spansGroups) {
+            router = workload.newRouter(this);
         }
-        for (int group = 1; group <= topology.groups; group++) {
-            QueueDispatcher dispatcher = dispatcher(group);
-            machine(group).setListener(dispatcher.newStateListener());
-            int id = group;
-            host.group(group)
-                    .addListener(
-                            new RaftGroup.LeadershipListener() {
-                                @Override
-                                public void onLeadershipGained(int term) {
-                                    messageChecker.onLeaderChange(id);
-                                    injector.onLeadershipGained(machine(id));
-                                    // Refresh first: a leader must not treat a queue that it does
-                                    // not know yet as deleted.
-                                    refreshTopology();
-                                    topology.transientQueue().stream()
-                                            .filter(queue -> queue.group() == id)
-                                            .forEach(
-                                                    queue ->
-                                                            workload.consumers()
-                                                                    .onUsed(
-                                                                            queue.id(),
-                                                                            host.nanos()));
-                                    dispatcher.onLeadershipGained();
+        host.groups()
+                .addReplicaListener(
+                        new ReplicaListener() {
+                            @Override
+                            public void onAdded(RaftGroup replica) {
+                                if (replica.info().isData()) {
+                                    attach(replica, created.get(replica.id()));
                                 }
+                            }
 
-                                @Override
-                                public void onLeadershipLost(int term) {
-                                    dispatcher.onLeadershipLost();
-                                    served.onLeadershipLost(id);
-                                }
-                            });
-        }
+                            @Override
+                            public void onRemoved(RaftGroup replica) {
+                                messageChecker.counts.replicasRemoved++;
+                                machines.remove(replica.id()).setListener(null);
+                                dispatcher(replica.id()).onReplicaRemoved();
+                            }
+                        });
         host.every(TICK_NANOS, this::tick);
     }
 
+    /// Returns this process's newest replica of the group, which may have been removed.
+    @Nullable RaftGroup replica(int group) {
+        return replicas.get(group);
+    }
+
+    boolean hosts(int group) {
+        return replica(group) != null && !replica(group).isRemoved();
+    }
+
+    private void attach(RaftGroup replica, QueueMachine machine) {
+        int id = replica.id();
+        QueueDispatcher dispatcher = new QueueDispatcher(replica, machine, this);
+        replicas.put(id, replica);
+        machines.put(id, machine);
+        dispatchers.put(id, dispatcher);
+        ingresses.put(
+                id,
+                new QueueIngress(QueueCommandLog.of(replica), new ProposalBufferPool(), uploadIds));
+        machine.setListener(dispatcher.newStateListener());
+        replica.addListener(
+                new RaftGroup.LeadershipListener() {
+                    @Override
+                    public void onLeadershipGained(int term) {
+                        messageChecker.onLeaderChange(id);
+                        injector.onLeadershipGained(machine(id));
+                        // Refresh first: a leader must not treat a queue that it does
+                        // not know yet as deleted.
+                        refreshTopology();
+                        topology.transientQueue().stream()
+                                .filter(queue -> queue.group() == id)
+                                .forEach(
+                                        queue ->
+                                                workload.consumers()
+                                                        .onUsed(queue.id(), host.nanos()));
+                        dispatcher.onLeadershipGained();
+                    }
+
+                    @Override
+                    public void onLeadershipLost(int term) {
+                        dispatcher.onLeadershipLost();
+                        served.onLeadershipLost(id);
+                    }
+                });
+    }
+
     private void tick() {
-        dispatchers.forEach(QueueDispatcher::tick);
+        dispatchers.forEach(
+                (group, dispatcher) -> {
+                    if (hosts(group)) {
+                        dispatcher.tick();
+                    }
+                });
         unackedRecovery.tick();
         served.tick();
     }
 
     QueueMachine machine(int group) {
-        return machines.get(group - 1);
+        return machines.computeIfAbsent(group, _ -> new QueueMachine());
     }
 
     QueueSession open() {
@@ -278,10 +315,11 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
     }
 
     /// Opens a session that reads from the local replica, regardless of the leader. If the replica
-    /// cannot serve reads, the session receives nothing more.
+    /// cannot serve reads, the session receives nothing more, unless there is a [#router].
     QueueSession openToReadReplica() {
         return new RoutingQueueSession(
-                new ReplicaGroupAccess(), injector.reader(host.eventLoop(MAX_TASK_DELAY_NANOS)));
+                router == null ? new ReplicaGroupAccess() : router,
+                injector.reader(host.eventLoop(MAX_TASK_DELAY_NANOS)));
     }
 
     private final class ReplicaGroupAccess implements QueueGroupAccess {
@@ -334,6 +372,9 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
                             difference
                                     .deletedIds()
                                     .forEach(id -> deletedAtNanos.put(id, host.nanos()));
+                            if (!hosts(group)) {
+                                return;
+                            }
                             dispatcher(group)
                                     .queues()
                                     .onTopologyChanged(
@@ -437,7 +478,7 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
 
     @Override
     public QueueSession openPublishSession(QueueDispatcher dispatcher) {
-        return new RoutingQueueSession(this, dispatcher::submit);
+        return new RoutingQueueSession(router == null ? this : router, dispatcher::submit);
     }
 
     @Override
@@ -480,12 +521,12 @@ final class SimBroker implements DispatcherContext, QueueGroupAccess {
     }
 
     public QueueDispatcher dispatcher(int group) {
-        return dispatchers.get(group - 1);
+        return dispatchers.get(group);
     }
 
     @Override
     public QueueIngress ingress(int group) {
-        return ingresses.get(group - 1);
+        return ingresses.get(group);
     }
 
     UploadIdGenerator uploadIds() {

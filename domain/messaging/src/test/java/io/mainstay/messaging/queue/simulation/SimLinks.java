@@ -144,7 +144,7 @@ final class SimLinks {
 
         void tick() {
             Endpoint endpoint = current;
-            if (endpoint != null && !endpoint.isAlive()) {
+            if (!remoteEndpoint.isAlive() || (endpoint != null && !endpoint.isAlive())) {
                 disconnect();
             } else if (endpoint != null
                     && !workload.isHealed()

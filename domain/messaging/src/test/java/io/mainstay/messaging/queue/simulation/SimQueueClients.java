@@ -54,6 +54,9 @@ final class SimQueueClients {
     private final List<Reader> readers = new ArrayList<>();
     private long numbered;
 
+    /// Readers that only their node's crash ends, whatever happens to its replica.
+    private final List<SimStreamConsumer> lastingReaders = new ArrayList<>();
+
     /// A publisher's connection.
     private record Publisher(SimBroker at, QueueSession session, long number) {}
 
@@ -70,6 +73,9 @@ final class SimQueueClients {
         repeat(60, this::publishLarge);
         repeat(50, this::publishIdempotent);
         repeat(25, this::transact);
+        if (topology.spansGroups) {
+            repeat(300, this::startLastingReader);
+        }
         for (Kind kind : Kind.values()) {
             int consumers =
                     switch (kind) {
@@ -81,6 +87,14 @@ final class SimQueueClients {
             for (int i = 0; i < consumers; i++) {
                 startConsumer(kind);
             }
+        }
+    }
+
+    private void startLastingReader() {
+        SimBroker at = workload.anyBroker(random);
+        if (at != null) {
+            lastingReaders.add(
+                    new SimStreamConsumer(workload, at, queue(Kind.STREAM), true, random));
         }
     }
 
@@ -106,7 +120,9 @@ final class SimQueueClients {
 
     /// Returns whether every stream has been read to its end.
     boolean areStreamsFullyRead() {
-        return Kind.STREAMS.stream().allMatch(this::isFullyRead);
+        return Kind.STREAMS.stream().allMatch(this::isFullyRead)
+                && lastingReaders.stream()
+                        .allMatch(reader -> reader.isClosed() || reader.isAtEnd());
     }
 
     private boolean isFullyRead(Kind kind) {
@@ -183,6 +199,10 @@ final class SimQueueClients {
         return topology.queue(group, kind);
     }
 
+    private QueueView targetQueue(Kind kind) {
+        return topology.queue(topology.targetOf(group), kind);
+    }
+
     private List<QueueView> targets() {
         Kind[] kinds = {
             Kind.PLAIN,
@@ -206,8 +226,10 @@ final class SimQueueClients {
 
     private SentMessage message(long number, int max, List<QueueView> targets, boolean delayed) {
         Set<Long> found = new LinkedHashSet<>();
-        (delayed ? List.of(queue(Kind.PLAIN)) : targets).forEach(queue -> found.add(queue.id()));
-        found.add(queue(Kind.DEAD).id());
+        (delayed ? List.of(targetQueue(Kind.PLAIN)) : targets)
+                .forEach(queue -> found.add(queue.id()));
+        int storedIn = delayed ? topology.targetOf(group) : group;
+        found.add(topology.queue(topology.targetOf(storedIn), Kind.DEAD).id());
         SentMessage message =
                 new SentMessage(
                         messageChecker.newId(),
@@ -239,7 +261,7 @@ final class SimQueueClients {
         List<QueueView> targets = targets();
         Set<Long> found = new LinkedHashSet<>();
         targets.forEach(queue -> found.add(queue.id()));
-        found.add(queue(Kind.DEAD).id());
+        found.add(targetQueue(Kind.DEAD).id());
         SentMessage message =
                 new SentMessage(
                         messageChecker.newId(),
@@ -297,7 +319,7 @@ final class SimQueueClients {
                         messageChecker.newId(),
                         LARGE_BYTES + random.nextInt(1_000),
                         workload.newNumber(),
-                        Set.of(queue.id(), queue(Kind.DEAD).id()),
+                        Set.of(queue.id(), targetQueue(Kind.DEAD).id()),
                         "",
                         queue.name(),
                         0,
@@ -307,7 +329,7 @@ final class SimQueueClients {
         byte[] body = message.body();
         long upload = at.uploadIds().next();
         int half = body.length / 2;
-        var raftGroup = at.host.group(group);
+        var raftGroup = at.replica(group);
         Proposal first = new Proposal(Durability.QUORUM_FSYNC, outcome -> {});
         chunk(first, at.uploadIds().process(), upload, ByteBuffer.wrap(body, 0, half));
         raftGroup.propose(first);

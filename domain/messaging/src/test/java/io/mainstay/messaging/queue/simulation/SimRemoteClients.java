@@ -168,10 +168,12 @@ final class SimRemoteClients {
     }
 
     private void commit(QueueSession session, QueueView queue, Delivery delivery) {
-        SentMessage message = message(workload.newNumber(), List.of(queue));
+        List<QueueView> targets =
+                List.of(workload.topology().queue(workload.topology().targetOf(group), Kind.FAR));
+        SentMessage message = message(workload.newNumber(), targets);
         session.commit(
                 new Transaction(
-                        List.of(new Transaction.PendingPublish(message, List.of(queue))),
+                        List.of(new Transaction.PendingPublish(message, targets)),
                         List.of(
                                 new Transaction.PendingSettlement(
                                         queue, null, delivery.sequence(), Settlement.ACK))),

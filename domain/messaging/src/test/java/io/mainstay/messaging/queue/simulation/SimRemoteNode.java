@@ -10,6 +10,7 @@ import io.mainstay.messaging.queue.ingress.QueueIngress;
 import io.mainstay.messaging.queue.ingress.UploadIdGenerator;
 import io.mainstay.messaging.queue.leader.LeaderSession;
 import io.mainstay.messaging.queue.leader.LocalQueueSession;
+import io.mainstay.messaging.queue.leader.QueueDispatcher;
 import io.mainstay.messaging.queue.remote.QueueClusterView;
 import io.mainstay.messaging.queue.remote.RemoteSessionManager;
 import io.mainstay.messaging.queue.remote.ServedSessionManager;
@@ -28,7 +29,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /// A node that hosts no replicas and never fails. Its clients use queues on whichever node leads
-/// them.
+/// them. With a [SimBroker], it is instead that broker's route to the leaders, and stops with it.
 final class SimRemoteNode implements QueueGroupAccess, QueueClusterView, SimLinks.Endpoint {
 
     private static final long MS = 1_000_000;
@@ -42,6 +43,7 @@ final class SimRemoteNode implements QueueGroupAccess, QueueClusterView, SimLink
     final int id;
     private final QueueWorkload workload;
     private final int nodes;
+    private final @Nullable SimBroker broker;
     private final RandomGenerator random;
     private final SimLinks links;
     private final RemoteSessionManager sessions;
@@ -53,7 +55,13 @@ final class SimRemoteNode implements QueueGroupAccess, QueueClusterView, SimLink
 
     /// @param nodes the number of nodes with replicas, whose ids start at 1
     SimRemoteNode(
-            int id, QueueWorkload workload, SimLinks links, int nodes, RandomGenerator random) {
+            int id,
+            QueueWorkload workload,
+            SimLinks links,
+            int nodes,
+            RandomGenerator random,
+            @Nullable SimBroker broker) {
+        this.broker = broker;
         this.id = id;
         this.workload = workload;
         this.links = links;
@@ -78,7 +86,7 @@ final class SimRemoteNode implements QueueGroupAccess, QueueClusterView, SimLink
 
     private void tick() {
         sessions.tick();
-        workload.runAfter(TICK_NANOS, this::tick);
+        runAfter(TICK_NANOS, this::tick);
     }
 
     /// Returns an executor that runs tasks sequentially, each after a short delay.
@@ -105,12 +113,16 @@ final class SimRemoteNode implements QueueGroupAccess, QueueClusterView, SimLink
 
     @Override
     public boolean isAlive() {
-        return true;
+        return broker == null || broker.host.isAlive();
     }
 
     @Override
     public void runAfter(long nanos, Runnable body) {
-        workload.runAfter(nanos, body);
+        if (broker == null) {
+            workload.runAfter(nanos, body);
+        } else {
+            broker.host.schedule(nanos, body);
+        }
     }
 
     @Override
@@ -140,6 +152,11 @@ final class SimRemoteNode implements QueueGroupAccess, QueueClusterView, SimLink
     @Override
     public boolean isReachable(int node) {
         return links.isReachable(id, node);
+    }
+
+    @Override
+    public @Nullable QueueDispatcher localReplica(int group) {
+        return broker != null && broker.hosts(group) ? broker.dispatcher(group) : null;
     }
 
     @Override

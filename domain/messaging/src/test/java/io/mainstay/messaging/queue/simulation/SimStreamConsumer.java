@@ -74,7 +74,20 @@ final class SimStreamConsumer implements DeliveryListener {
         broker.host.afterExternalCall();
     }
 
+    /// Whether it continues on the leader when the local replica cannot serve it.
+    private boolean failsOver() {
+        return readsReplica && workload.topology().spansGroups;
+    }
+
+    boolean isAtEnd() {
+        return last == workload.tail(stream) - 1;
+    }
+
     private StreamOffset randomStartOffset() {
+        if (failsOver()) {
+            // The checks of other start offsets need the local replica.
+            return new StreamOffset.At(0);
+        }
         return switch (random.nextInt(6)) {
             case 0 -> new StreamOffset.Last();
             case 1 -> new StreamOffset.Next();
@@ -118,6 +131,7 @@ final class SimStreamConsumer implements DeliveryListener {
 
     @Override
     public void onRejected(QueueConsumer source, Reason reason, String message) {
+        require(!failsOver(), "%s is rejected: %s", this, message);
         close();
     }
 
@@ -194,6 +208,7 @@ final class SimStreamConsumer implements DeliveryListener {
 
     @Override
     public void onCancelled(QueueConsumer source, String reason) {
+        require(!failsOver(), "%s is cancelled: %s", this, reason);
         close();
     }
 

@@ -79,6 +79,10 @@ final class SimTopology {
     static final long MAX_CLOCK_SKEW_MS = 1_000;
 
     final int groups;
+
+    /// See [#targetOf].
+    final boolean spansGroups;
+
     private final TopologyFixture machines;
     private final Map<Integer, Map<Kind, QueueView>> byGroup = new TreeMap<>();
     private final Map<Long, Kind> kinds = new TreeMap<>();
@@ -87,7 +91,8 @@ final class SimTopology {
     private final Map<Integer, String> delayed = new TreeMap<>();
     private TopologyView view;
 
-    SimTopology(int groups) {
+    SimTopology(int groups, boolean spansGroups) {
+        this.spansGroups = spansGroups;
         this.groups = groups;
         this.machines = new TopologyFixture(groups);
         for (int group = 1; group <= groups; group++) {
@@ -95,7 +100,7 @@ final class SimTopology {
             for (Kind kind : Kind.values()) {
                 names.put(kind, nameInGroup(group, kind.name().toLowerCase(Locale.ROOT)));
             }
-            String dead = names.get(Kind.DEAD);
+            String dead = nameInGroup(targetOf(group), "dead");
             create(
                     names.get(Kind.QUORUM),
                     dead,
@@ -107,7 +112,7 @@ final class SimTopology {
                     null,
                     Map.of("x-max-length", 4L, "x-overflow", "reject-publish"));
             create(names.get(Kind.PLAIN), dead, Map.of());
-            create(dead, null, Map.of());
+            create(names.get(Kind.DEAD), null, Map.of());
             create(names.get(Kind.BACKLOG), null, Map.of());
             create(names.get(Kind.TIMED), dead, Map.of("x-consumer-timeout", TIMEOUT_MS));
             create(names.get(Kind.SINGLE), null, Map.of("x-single-active-consumer", true));
@@ -124,7 +129,6 @@ final class SimTopology {
             String name = nameInGroup(group, "delayed");
             machines.assertApplied(
                     exchange(name, "x-delayed-message", table("x-delayed-type", "direct")));
-            machines.assertApplied(bind(name, names.get(Kind.PLAIN), "key"));
             delayed.put(group, name);
             Map<Kind, QueueView> queues = new TreeMap<>();
             names.forEach(
@@ -134,7 +138,17 @@ final class SimTopology {
                     });
             byGroup.put(group, queues);
         }
+        delayed.forEach(
+                (group, name) ->
+                        machines.assertApplied(
+                                bind(name, queue(targetOf(group), Kind.PLAIN).name(), "key")));
         view = machines.view();
+    }
+
+    /// Returns the group that receives a group's dead letters and delayed messages, and the publishes
+    /// of its remote transactions.
+    int targetOf(int group) {
+        return spansGroups ? group % groups + 1 : group;
     }
 
     /// Returns a name whose slot belongs to the group.
