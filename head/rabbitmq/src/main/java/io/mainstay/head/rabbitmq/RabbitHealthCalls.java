@@ -9,8 +9,11 @@ import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyView.Operation;
+import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.MessageProperties;
+
+import org.jspecify.annotations.Nullable;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -72,19 +75,19 @@ final class RabbitHealthCalls {
                 ManagementRoute.get(
                         LEADER_CHECKS + "all-vhosts",
                         RequiredUserTag.MANAGEMENT,
-                        RabbitHealthCalls::checkReady),
+                        RabbitHealthCalls::checkQueueLeaders),
                 ManagementRoute.get(
                         LEADER_CHECKS + "all-vhosts/pattern/{pattern}",
                         RequiredUserTag.MANAGEMENT,
-                        RabbitHealthCalls::checkReady),
+                        RabbitHealthCalls::checkQueueLeaders),
                 ManagementRoute.get(
                         LEADER_CHECKS + "vhost/{vhost}",
                         RequiredUserTag.MANAGEMENT,
-                        RabbitHealthCalls::checkReady),
+                        RabbitHealthCalls::checkQueueLeaders),
                 ManagementRoute.get(
                         LEADER_CHECKS + "vhost/{vhost}/pattern/{pattern}",
                         RequiredUserTag.MANAGEMENT,
-                        RabbitHealthCalls::checkReady),
+                        RabbitHealthCalls::checkQueueLeaders),
                 ManagementRoute.get(
                         CHECKS + "metadata-store/initialized",
                         RequiredUserTag.MANAGEMENT,
@@ -285,6 +288,34 @@ final class RabbitHealthCalls {
                     503,
                     failed("A raft group has no leader, or the journal is not accepting writes"));
         }
+    }
+
+    /// Checks the quorum queues of all nodes.
+    private static void checkQueueLeaders(RabbitRequest request) throws ManagementApiException {
+        List<Map<String, @Nullable Object>> leaderless = new ArrayList<>();
+        for (VhostView vhost : request.requestedVhosts()) {
+            for (QueueView queue : vhost.queues()) {
+                if (queue.type() == QueueView.Type.QUORUM
+                        && !request.services().messaging().isAvailable(queue)) {
+                    Map<String, @Nullable Object> item = new LinkedHashMap<>();
+                    item.put("name", queue.name());
+                    item.put("virtual_host", queue.vhost());
+                    leaderless.add(item);
+                }
+            }
+        }
+        leaderless =
+                RabbitListQuery.matchingNames(
+                        leaderless,
+                        RabbitListQuery.compileFilter(
+                                request.pathParams().getOrDefault("pattern", "")));
+        if (leaderless.isEmpty()) {
+            request.respond(200, ok());
+            return;
+        }
+        Map<String, Object> fields = failed("Detected quorum queues without an elected leader");
+        fields.put("queues", leaderless);
+        request.respond(503, fields);
     }
 
     private static void checkConnectionLimit(RabbitRequest request) {

@@ -94,6 +94,12 @@ final class RabbitListQuery {
             String lower = name.toLowerCase(Locale.ROOT);
             filter = text -> text.toLowerCase(Locale.ROOT).contains(lower);
         }
+        return matchingNames(items, filter);
+    }
+
+    static List<Map<String, @Nullable Object>> matchingNames(
+            List<Map<String, @Nullable Object>> items, Predicate<String> filter)
+            throws ManagementApiException {
         List<Map<String, @Nullable Object>> matches = new ArrayList<>();
         try {
             for (Map<String, @Nullable Object> item : items) {
@@ -112,7 +118,7 @@ final class RabbitListQuery {
         return matches;
     }
 
-    private static Predicate<String> compileFilter(String name) throws ManagementApiException {
+    static Predicate<String> compileFilter(String name) throws ManagementApiException {
         if (name.length() > MAX_REGEX_LENGTH) {
             throw ManagementApiException.badRequest(
                     "The regular expression exceeds the limit of "
