@@ -3,6 +3,7 @@ package io.mainstay.messaging.api;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -38,12 +39,18 @@ public interface TopicRecordAccess {
             List<Entry> records,
             Consumer<QueueSession.PublishOutcome> done);
 
-    /// Calls `done`, on any thread, once [#offsets] includes every record that was acknowledged
-    /// before. Also calls it if this node has no replica, or there is no leader to ask.
-    void catchUp(String topic, int partition, Runnable done);
+    /// Fetches offsets that include every record acknowledged before this call. Omits the
+    /// partitions that do not exist or that streams may not use.
+    ///
+    /// @return empty if a partition is unavailable
+    CompletableFuture<Optional<List<Offsets>>> currentOffsets(
+            String topic, List<Integer> partitions);
 
-    /// Returns the offsets of the partition's local replica, or `null` if this node has no replica.
-    @Nullable Offsets offsets(String topic, int partition);
+    /// Returns offsets that may be a few seconds old, or `null` if none are known.
+    @Nullable Offsets recentOffsets(String topic, int partition);
+
+    /// Returns the raft group that stores a partition, or -1 if there is no such partition.
+    int raftGroupOf(String topic, int partition);
 
     /// Reads committed records.
     ///
@@ -56,12 +63,12 @@ public interface TopicRecordAccess {
     /// Finds the first record with a timestamp at or after `timeMs`.
     ///
     /// @param timeMs Unix time
-    /// @param done receives the record's offset, or the end offset if there is no such record
-    void findOffsetByTime(String topic, int partition, long timeMs, Consumer<Long> done);
+    /// @return the record's offset, if there is one; fails if the partition cannot be searched
+    CompletableFuture<Optional<Long>> findOffsetByTime(String topic, int partition, long timeMs);
 
-    /// Calls `listener` after each change of the partition, until the returned handle is closed.
-    /// The listener must not block.
-    AutoCloseable watch(String topic, int partition, Runnable listener);
+    /// Like [#read], but waits a few seconds for a record. An unavailable partition is no error: the
+    /// result is empty, and the caller polls again.
+    void poll(String topic, int partition, long offset, int maxBytes, Consumer<ReadResult> done);
 
     /// A topic record.
     ///

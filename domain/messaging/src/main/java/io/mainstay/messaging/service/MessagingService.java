@@ -334,12 +334,12 @@ public final class MessagingService implements Messaging, AutoCloseable {
 
     @Override
     public boolean isAvailable(QueueView queue) {
-        return router.isAvailable(queue.group());
+        return router.isAvailable(topics.raftGroupOf(queue));
     }
 
     @Override
     public @Nullable QueuePlacement placement(QueueView queue) {
-        return router.placement(queue.group());
+        return router.placement(topics.raftGroupOf(queue));
     }
 
     @Override

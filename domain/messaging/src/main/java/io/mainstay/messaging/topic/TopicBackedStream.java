@@ -6,6 +6,9 @@ import io.mainstay.messaging.topology.rules.TopicArgument;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+import java.util.stream.IntStream;
+
 /// A stream that exposes the records of a topic.
 ///
 /// @param topic the topic's [QualifiedName]
@@ -30,6 +33,18 @@ record TopicBackedStream(QueueView stream, String topic, int partition) {
     /// Returns the topic's name for error messages.
     String topicName() {
         return QualifiedName.nameOf(topic);
+    }
+
+    String unavailableMessage() {
+        return "a partition of topic '%s' has no leader".formatted(topicName());
+    }
+
+    /// Returns the exposed partitions of a topic with `count` partitions.
+    List<Integer> partitions(int count) {
+        return IntStream.range(0, count)
+                .filter(each -> partition == ALL_PARTITIONS || partition == each)
+                .boxed()
+                .toList();
     }
 
     static boolean isTopicBacked(QueueView queue) {

@@ -15,13 +15,11 @@ import io.mainstay.messaging.api.TopicRecordAccess.ReadResult;
 import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.message.StoredMessage;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /// A consumer of a topic-backed stream. Reads its partition in batches and delivers as many records
 /// as the consumer has capacity for. Confined to the event loop, except for the callbacks from the
@@ -45,8 +43,7 @@ final class TopicStreamConsumer implements QueueConsumer {
     private final ArrayDeque<Entry> readAhead = new ArrayDeque<>();
 
     private final TreeSet<Long> unacked = new TreeSet<>();
-    private final AtomicBoolean wakeupPending = new AtomicBoolean();
-    private @Nullable AutoCloseable watch;
+
     private long fetchOffset;
     private volatile long deliveryOffset = -1;
     private boolean reading;
@@ -82,19 +79,13 @@ final class TopicStreamConsumer implements QueueConsumer {
     // --- subscribing -----------------------------------------------------------------------------
 
     void start() {
-        // A replica that is catching up would deliver old records as the next ones.
-        topics.ensureTopic(source.topic())
-                .thenAccept(
-                        error ->
-                                topics.catchUp(
-                                        source.topic(),
-                                        partition,
-                                        () -> runOnEventLoop(() -> onTopicOpened(error))));
+        var _ =
+                topics.ensureTopic(source.topic())
+                        .thenAccept(error -> runOnEventLoop(() -> onTopicOpened(error)));
     }
 
     private void onTopicOpened(String error) {
         int partitions = topics.partitionCount(source.topic());
-        Offsets offsets = topics.offsets(source.topic(), partition);
         if (!error.isEmpty()) {
             reject(Reason.ACCESS_REFUSED, error);
         } else if (partitions > 1 && source.partition() == TopicBackedStream.ALL_PARTITIONS) {
@@ -102,12 +93,15 @@ final class TopicStreamConsumer implements QueueConsumer {
                     Reason.PRECONDITION_FAILED,
                     "topic '%1$s' has %2$d partitions: read the streams '%1$s-0' to '%1$s-%3$d'"
                             .formatted(source.topicName(), partitions, partitions - 1));
-        } else if (offsets == null) {
+        } else if (partition >= partitions) {
             reject(
                     Reason.NOT_FOUND,
                     "topic '%s' has no partition %d".formatted(source.topicName(), partition));
         } else {
-            start(spec.offset(), offsets);
+            var _ =
+                    topics.currentOffsets(source.topic(), List.of(partition))
+                            .thenAccept(
+                                    found -> runOnEventLoop(() -> start(found.orElse(List.of()))));
         }
     }
 
@@ -118,6 +112,19 @@ final class TopicStreamConsumer implements QueueConsumer {
         }
     }
 
+    /// @param found empty if the partition is unavailable
+    private void start(List<Offsets> found) {
+        if (!found.isEmpty()) {
+            start(spec.offset(), found.getFirst());
+        } else if (spec.offset() instanceof StreamOffset.First) {
+            subscribeAt(0);
+        } else if (spec.offset() instanceof StreamOffset.At(long number)) {
+            subscribeAt(Math.max(0, number));
+        } else {
+            reject(Reason.INACCESSIBLE, source.unavailableMessage());
+        }
+    }
+
     private void start(StreamOffset offset, Offsets current) {
         switch (offset) {
             case StreamOffset.First _ -> subscribeAt(current.start());
@@ -125,13 +132,17 @@ final class TopicStreamConsumer implements QueueConsumer {
                     subscribeAt(Math.max(current.start(), current.committedEnd() - 1));
             case StreamOffset.Next _ -> subscribeAt(current.end());
             case StreamOffset.At(long number) -> subscribeAt(Math.max(number, current.start()));
-            case StreamOffset.Since(long timeMs) ->
-                    topics.findOffsetByTime(
-                            source.topic(),
-                            partition,
-                            timeMs,
-                            found -> runOnEventLoop(() -> subscribeAt(found)));
+            case StreamOffset.Since(long timeMs) -> subscribeSince(timeMs, current);
         }
+    }
+
+    /// After a failed search the consumer starts at the oldest record, which skips none.
+    private void subscribeSince(long timeMs, Offsets current) {
+        var _ =
+                topics.findOffsetByTime(source.topic(), partition, timeMs)
+                        .thenApply(found -> found.orElse(current.end()))
+                        .exceptionally(_ -> current.start())
+                        .thenAccept(first -> runOnEventLoop(() -> subscribeAt(first)));
     }
 
     private void subscribeAt(long first) {
@@ -140,20 +151,8 @@ final class TopicStreamConsumer implements QueueConsumer {
         }
         fetchOffset = first;
         deliveryOffset = first;
-        watch = topics.watch(source.topic(), partition, this::onPartitionChanged);
         listener.onSubscribed(this);
         deliverAndRead();
-    }
-
-    /// Called on any thread.
-    private void onPartitionChanged() {
-        if (wakeupPending.compareAndSet(false, true)) {
-            runOnEventLoop(
-                    () -> {
-                        wakeupPending.set(false);
-                        deliverAndRead();
-                    });
-        }
     }
 
     // --- delivering ------------------------------------------------------------------------------
@@ -227,22 +226,13 @@ final class TopicStreamConsumer implements QueueConsumer {
         if (closed || reading || (dropped && !canDeliver())) {
             return;
         }
-        Offsets current = topics.offsets(source.topic(), partition);
-        if (current == null) {
-            cancelByServer(
-                    topics.partitionCount(source.topic()) == 0
-                            ? "topic '%s' was deleted".formatted(source.topicName())
-                            : "topic '%s' is no longer available on this node"
-                                    .formatted(source.topicName()));
-        } else if (fetchOffset < current.committedEnd()) {
-            reading = true;
-            topics.read(
-                    source.topic(),
-                    partition,
-                    fetchOffset,
-                    FETCH_BYTES,
-                    result -> runOnEventLoop(() -> onRead(result)));
-        }
+        reading = true;
+        topics.poll(
+                source.topic(),
+                partition,
+                fetchOffset,
+                FETCH_BYTES,
+                result -> runOnEventLoop(() -> onRead(result)));
     }
 
     private void onRead(ReadResult result) {
@@ -317,16 +307,6 @@ final class TopicStreamConsumer implements QueueConsumer {
         closed = true;
         readAhead.clear();
         releaseBudget();
-        AutoCloseable handle = watch;
-        watch = null;
-        if (handle != null) {
-            try {
-                handle.close();
-            } catch (Exception e) {
-                throw new IllegalStateException(
-                        "Failed to close the watch on a topic partition", e);
-            }
-        }
     }
 
     private void runOnEventLoop(Runnable event) {

@@ -52,6 +52,18 @@ public final class TopicStreamService {
         return clock.wallMs();
     }
 
+    /// Returns the raft group that stores a queue's messages. For a topic-backed stream, that is the
+    /// group of its first partition.
+    public int raftGroupOf(QueueView queue) {
+        TopicBackedStream stream = TopicBackedStream.of(queue);
+        TopicRecordAccess access = stream == null ? null : records();
+        int group =
+                stream == null || access == null
+                        ? -1
+                        : access.raftGroupOf(stream.topic(), Math.max(0, stream.partition()));
+        return group < 0 ? queue.group() : group;
+    }
+
     /// Returns the stats of a topic-backed stream, or `null` for any other queue.
     public @Nullable QueueStats stats(QueueView queue) {
         TopicBackedStream stream = TopicBackedStream.of(queue);
@@ -60,13 +72,10 @@ public final class TopicStreamService {
             return null;
         }
         List<Offsets> all = new ArrayList<>();
-        for (int partition = 0; partition < access.partitionCount(stream.topic()); partition++) {
-            if (stream.partition() == TopicBackedStream.ALL_PARTITIONS
-                    || stream.partition() == partition) {
-                Offsets offsets = access.offsets(stream.topic(), partition);
-                if (offsets != null) {
-                    all.add(offsets);
-                }
+        for (int partition : stream.partitions(access.partitionCount(stream.topic()))) {
+            Offsets offsets = access.recentOffsets(stream.topic(), partition);
+            if (offsets != null) {
+                all.add(offsets);
             }
         }
         return TopicStreamSession.sumStats(all);

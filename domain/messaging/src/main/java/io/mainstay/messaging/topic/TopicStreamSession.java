@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -201,12 +202,26 @@ final class TopicStreamSession implements QueueSession {
 
     @Override
     public void inspect(QueueView queue, Consumer<QueueStats> done, Consumer<Rejected> onFailure) {
-        QueueStats topicStats = streams.stats(queue);
-        if (topicStats == null) {
+        TopicBackedStream topic = TopicBackedStream.of(queue);
+        TopicRecordAccess records = topic == null ? null : streams.records();
+        if (topic == null || records == null) {
             delegate.inspect(queue, done, onFailure);
-        } else {
-            runOnEventLoop(() -> done.accept(topicStats));
+            return;
         }
+        List<Integer> partitions = topic.partitions(records.partitionCount(topic.topic()));
+        Consumer<Optional<List<Offsets>>> respond =
+                found ->
+                        found.map(TopicStreamSession::sumStats)
+                                .ifPresentOrElse(
+                                        done,
+                                        () ->
+                                                onFailure.accept(
+                                                        new Rejected(
+                                                                Reason.INACCESSIBLE,
+                                                                topic.unavailableMessage())));
+        var _ =
+                records.currentOffsets(topic.topic(), partitions)
+                        .thenAccept(found -> runOnEventLoop(() -> respond.accept(found)));
     }
 
     /// Writes to topics first. If that fails, the messages that were to be settled are redelivered,

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
@@ -135,8 +136,14 @@ class TopicStreamConsumerTest {
         }
 
         @Override
-        public void catchUp(String topic, int partition, Runnable done) {
-            done.run();
+        public CompletableFuture<Optional<List<Offsets>>> currentOffsets(
+                String topic, List<Integer> partitions) {
+            return CompletableFuture.completedFuture(Optional.of(List.of(recentOffsets(topic, 0))));
+        }
+
+        @Override
+        public int raftGroupOf(String topic, int partition) {
+            return 1;
         }
 
         @Override
@@ -155,13 +162,16 @@ class TopicStreamConsumerTest {
         }
 
         @Override
-        public Offsets offsets(String topic, int partition) {
+        public Offsets recentOffsets(String topic, int partition) {
             return new Offsets(0, RECORDS, RECORDS, 0);
         }
 
         @Override
-        public AutoCloseable watch(String topic, int partition, Runnable listener) {
-            return () -> {};
+        public void poll(
+                String topic, int partition, long offset, int maxBytes, Consumer<ReadResult> done) {
+            if (offset < RECORDS) {
+                read(topic, partition, offset, maxBytes, done);
+            }
         }
 
         @Override
@@ -169,8 +179,10 @@ class TopicStreamConsumerTest {
                 String topic, int partition, List<Entry> records, Consumer<PublishOutcome> done) {}
 
         @Override
-        public void findOffsetByTime(
-                String topic, int partition, long timeMs, Consumer<Long> done) {}
+        public CompletableFuture<Optional<Long>> findOffsetByTime(
+                String topic, int partition, long timeMs) {
+            throw new UnsupportedOperationException();
+        }
 
         @Override
         public void onSubscribed(QueueConsumer subscribed) {}

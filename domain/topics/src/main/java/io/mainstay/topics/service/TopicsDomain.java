@@ -227,6 +227,9 @@ public final class TopicsDomain implements Domain {
                         Set.of(ConsumerGroupCoordinator.TOPIC, TransactionCoordinator.TOPIC),
                         context.platform().threads());
         streams = streamAdapter;
+        context.services()
+                .get(ServiceRuntime.class)
+                .every(ServiceRuntime.TICK, streamAdapter::tick);
         context.services().register(TopicRecordAccess.class, streamAdapter);
         context.services().register(QuotaStore.class, new QuotaService(hosted.meta(), quotas));
     }

@@ -21,8 +21,11 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
 /// Implements [TopicRecordAccess] on top of [TopicStore], for AMQP streams whose messages are
@@ -32,6 +35,11 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
 
     private static final String RESTRICTED_MESSAGE =
             "topic '%s' is internal or has ACLs, so only Kafka clients may use it";
+
+    private static final long POLL_WAIT_MS = 5_000;
+
+    /// The polls that wait for the next [#tick]; at most one per consumer.
+    private final Queue<Runnable> backedOff = new ConcurrentLinkedQueue<>();
 
     private final TopicStore topicStore;
     private final TopicNamespaces namespaces;
@@ -89,18 +97,12 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
                         .store()
                         .change(new TopicChange.Create(name, 1, Map.of()))
                         .thenApply(this::errorMessage)
-                : CompletableFuture.completedFuture(errorMessage(view));
-    }
-
-    private String errorMessage(TopicView topic) {
-        return topicStore.localOffsets(topic, 0) == null && topicStore.leadership(topic, 0) == null
-                ? "this node has no topic replicas; connect to one of the first three nodes"
-                : "";
+                : CompletableFuture.completedFuture("");
     }
 
     private String errorMessage(TopicChangeOutcome outcome) {
         return switch (outcome) {
-            case TopicChangeOutcome.Done(TopicView topic) -> errorMessage(topic);
+            case TopicChangeOutcome.Done _ -> "";
             case TopicChangeOutcome.Rejected(var reason, String message) ->
                     reason == TopicChangeOutcome.Reason.EXISTS ? "" : message;
             case TopicChangeOutcome.Unknown(String message) -> message;
@@ -156,27 +158,58 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
     }
 
     @Override
-    public void catchUp(String topic, int partition, Runnable done) {
-        TopicView view = topicStore.topics().topic(topic);
+    public CompletableFuture<Optional<List<Offsets>>> currentOffsets(
+            String topic, List<Integer> partitions) {
+        TopicView view = open(topic, 0);
         if (view == null) {
-            done.run();
-        } else {
-            topicStore.catchUp(view, partition, done);
+            return CompletableFuture.completedFuture(Optional.of(List.of()));
         }
+        List<Long> ids =
+                partitions.stream().filter(view::hasPartition).map(view::partitionId).toList();
+        return topicStore
+                .currentOffsets(ids)
+                .thenApply(
+                        found ->
+                                found.values().stream().map(TopicStreamAdapter::offsetsOf).toList())
+                .thenApply(found -> Optional.of(found).filter(_ -> found.size() == ids.size()));
+    }
+
+    private static Offsets offsetsOf(PartitionOffsets range) {
+        return new Offsets(range.start(), range.end(), range.stableEnd(), range.bytes());
     }
 
     @Override
-    public @Nullable Offsets offsets(String topic, int partition) {
+    public int raftGroupOf(String topic, int partition) {
+        TopicView view = topicStore.topics().topic(topic);
+        return view != null && view.hasPartition(partition) ? view.raftGroups().get(partition) : -1;
+    }
+
+    @Override
+    public @Nullable Offsets recentOffsets(String topic, int partition) {
         TopicView view = open(topic, partition);
-        PartitionOffsets range = view == null ? null : topicStore.localOffsets(view, partition);
-        return range == null
-                ? null
-                : new Offsets(range.start(), range.end(), range.stableEnd(), range.bytes());
+        PartitionOffsets range = view == null ? null : topicStore.recentOffsets(view, partition);
+        return range == null ? null : offsetsOf(range);
     }
 
     @Override
     public void read(
             String topic, int partition, long offset, int maxBytes, Consumer<ReadResult> done) {
+        read(topic, partition, offset, maxBytes, 0, done);
+    }
+
+    @Override
+    public void poll(
+            String topic, int partition, long offset, int maxBytes, Consumer<ReadResult> done) {
+        read(topic, partition, offset, maxBytes, POLL_WAIT_MS, done);
+    }
+
+    private void read(
+            String topic,
+            int partition,
+            long offset,
+            int maxBytes,
+            long waitMs,
+            Consumer<ReadResult> done) {
         TopicView view = open(topic, partition);
         if (view == null) {
             done.accept(
@@ -187,21 +220,33 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
                                     .formatted(QualifiedName.nameOf(topic))));
             return;
         }
-        topicStore.readLocal(
+        topicStore.readOrForward(
                 new TopicStore.ReadRequest(view, partition, offset, maxBytes, true),
-                outcome ->
-                        workers.submit(
-                                () -> {
-                                    ReadResult piece;
-                                    try {
-                                        piece = piece(outcome, offset);
-                                    } catch (RecordBatchCodec.OversizedRecordException e) {
-                                        piece = unreadable(offset, String.valueOf(e.getMessage()));
-                                    } catch (RuntimeException e) {
-                                        piece = unreadable(offset, e.toString());
-                                    }
-                                    done.accept(piece);
-                                }));
+                waitMs,
+                outcome -> {
+                    if (waitMs > 0 && outcome instanceof ReadOutcome.NotLeader) {
+                        backedOff.add(() -> done.accept(new ReadResult(List.of(), offset, "")));
+                    } else {
+                        workers.submit(() -> done.accept(decode(outcome, offset)));
+                    }
+                });
+    }
+
+    /// Completes the polls that found their partition unavailable. Call it periodically, from one thread.
+    public void tick() {
+        for (int left = backedOff.size(); left > 0; left--) {
+            backedOff.remove().run();
+        }
+    }
+
+    private static ReadResult decode(ReadOutcome outcome, long offset) {
+        try {
+            return piece(outcome, offset);
+        } catch (RecordBatchCodec.OversizedRecordException e) {
+            return unreadable(offset, String.valueOf(e.getMessage()));
+        } catch (RuntimeException e) {
+            return unreadable(offset, e.toString());
+        }
     }
 
     private static ReadResult unreadable(long offset, String reason) {
@@ -226,37 +271,20 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
                     new ReadResult(List.of(), Math.max(offset, range.start()), "");
             case ReadOutcome.NoPartition _ ->
                     new ReadResult(List.of(), offset, "the topic was deleted");
-            case ReadOutcome.NotLeader _ -> new ReadResult(List.of(), offset, "");
+            case ReadOutcome.NotLeader _ -> unreadable(offset, "the partition has no leader");
             case ReadOutcome.Corrupt(String message) -> unreadable(offset, message);
         };
     }
 
     @Override
-    public void findOffsetByTime(String topic, int partition, long timeMs, Consumer<Long> done) {
+    public CompletableFuture<Optional<Long>> findOffsetByTime(
+            String topic, int partition, long timeMs) {
         TopicView view = open(topic, partition);
-        PartitionOffsets range = view == null ? null : topicStore.localOffsets(view, partition);
-        if (view == null || range == null) {
-            done.accept(0L);
-            return;
-        }
-        // After a failure the reader starts at the oldest record, which skips none.
-        var _ =
-                topicStore
-                        .offsetForTime(view, partition, timeMs)
-                        .thenApply(
-                                found ->
-                                        found.map(TopicStore.TimedOffset::offset)
-                                                .orElse(range.end()))
-                        .exceptionally(_ -> range.start())
-                        .thenAccept(done);
-    }
-
-    @Override
-    public AutoCloseable watch(String topic, int partition, Runnable changed) {
-        TopicView view = topicStore.topics().topic(topic);
         return view == null
-                ? () -> {}
-                : topicStore.watch(List.of(view.partitionId(partition)), changed);
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : topicStore
+                        .offsetForTime(view, partition, timeMs)
+                        .thenApply(found -> found.map(TopicStore.TimedOffset::offset));
     }
 
     @Override
