@@ -8,6 +8,7 @@ import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.PeerCalls;
 import io.mainstay.kernel.peer.TcpPeerLink;
+import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Secrets;
 import io.mainstay.platform.Threads;
@@ -22,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -31,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /// Manages this node's membership in its cluster and its connections to the other nodes.
@@ -62,6 +65,7 @@ public final class ClusterManager implements AutoCloseable {
     private final CaManager caManager;
     private volatile String zone = "";
     private LeaderFitness fitness = LeaderFitness.ALL;
+    private Supplier<Optional<DataGroups>> intent = Optional::empty;
     private PeerAddressBook addressBook;
     private @Nullable SeedNodes seedNodes;
     private @Nullable InetSocketAddress listening;
@@ -248,8 +252,7 @@ public final class ClusterManager implements AutoCloseable {
 
     /// Returns a node's configured name, or its id if it has none.
     public String nameOf(int node) {
-        ClusterMember member = machine.members().byNode().get(node);
-        return member == null || member.name().isEmpty() ? "" + node : member.name();
+        return members().nameOf(node);
     }
 
     /// Returns the name of a node for logs and messages.
@@ -260,6 +263,12 @@ public final class ClusterManager implements AutoCloseable {
     /// Sets the policy that decides which nodes may lead raft groups. Call before [#onStarted].
     public synchronized void setLeaderFitness(LeaderFitness byNode) {
         fitness = byNode;
+    }
+
+    /// Sets the source of the intended placement, which is empty below format level 5. Call before
+    /// [#onStarted].
+    public synchronized void setPlacementIntent(Supplier<Optional<DataGroups>> source) {
+        intent = source;
     }
 
     /// Whether this node is among the first `max` of the [VoterPlan#dataNodeCandidates].
@@ -346,11 +355,13 @@ public final class ClusterManager implements AutoCloseable {
                 new JoinHandler(
                         opened,
                         machine,
+                        intent,
                         commands,
                         platform.clock(),
                         this::runAsync,
                         seeds == null ? null : seeds.secret()));
-        voterReconciler = new VoterReconciler(opened, machine, link, fitness, platform.clock());
+        voterReconciler =
+                new VoterReconciler(opened, machine, link, fitness, intent, platform.clock());
         if (!addressBook.own().isEmpty()) {
             publishing = publishOwnMember(addressBook.own());
         }

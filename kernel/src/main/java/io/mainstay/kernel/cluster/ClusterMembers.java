@@ -53,6 +53,18 @@ public record ClusterMembers(
         return null;
     }
 
+    /// Returns the data directory id of a present or former member, or null.
+    public @Nullable String directoryOf(int node) {
+        ClusterMember member = byNode.get(node);
+        return member == null ? former.get(node) : member.directory();
+    }
+
+    /// Returns a node's configured name, or its id if it has none.
+    public String nameOf(int node) {
+        ClusterMember member = byNode.get(node);
+        return member == null || member.name().isEmpty() ? "" + node : member.name();
+    }
+
     /// The `node.id` of each member, by raft id.
     public Map<Integer, String> names() {
         Map<Integer, String> names = new TreeMap<>();

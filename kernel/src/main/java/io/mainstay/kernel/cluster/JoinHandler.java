@@ -3,6 +3,7 @@ package io.mainstay.kernel.cluster;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.platform.Clock;
 import io.mainstay.platform.Secrets;
 
@@ -19,10 +20,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /// Handles the join requests of nodes that have a join token or know the shared secret. Any member
 /// can do this.
@@ -35,6 +38,7 @@ final class JoinHandler {
 
     private final RaftGroups groups;
     private final MembersMachine machine;
+    private final Supplier<Optional<DataGroups>> intent;
     private final MemberCommandSubmitter commands;
     private final Clock clock;
     private final Executor executor;
@@ -45,6 +49,7 @@ final class JoinHandler {
     JoinHandler(
             RaftGroups groups,
             MembersMachine machine,
+            Supplier<Optional<DataGroups>> intent,
             MemberCommandSubmitter commands,
             Clock clock,
             Executor executor,
@@ -52,6 +57,7 @@ final class JoinHandler {
         this.secret = secret;
         this.groups = groups;
         this.machine = machine;
+        this.intent = intent;
         this.commands = commands;
         this.clock = clock;
         this.executor = executor;
@@ -117,9 +123,17 @@ final class JoinHandler {
         return CompletableFuture.allOf(removals.toArray(CompletableFuture[]::new));
     }
 
-    /// Returns how many data groups the new node hosts. Three nodes hold the data replicas; further
-    /// nodes access them remotely.
+    /// Returns how many data groups the new node starts with. The second and the third node copy the
+    /// initial groups at once; later nodes get their replicas from the controller.
     private int dataGroupsToHost(ClusterMembers members, ClusterMember joined) {
+        DataGroups placed = intent.get().orElse(null);
+        if (placed != null) {
+            boolean isAmongFirst =
+                    members.byNode().headMap(joined.node()).size() < VoterPlan.REPLICAS;
+            return isAmongFirst && placed.hostsOf(GroupKind.DATA.id(1)).size() < VoterPlan.REPLICAS
+                    ? placed.initialCount()
+                    : 0;
+        }
         List<RaftGroup> queues = groups.hosted(GroupKind.DATA);
         // Nodes that joined earlier count even if they are not voters yet.
         int rank = VoterPlan.dataNodeCandidates(members.byNode().values()).indexOf(joined.node());

@@ -6,6 +6,7 @@ import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.placement.DataGroupCommand;
 
 import java.util.concurrent.CompletableFuture;
 
@@ -34,9 +35,10 @@ public final class MetaBootstrap {
     /// has a placement.
     ///
     /// @param release the user-visible version of this program
+    /// @param minFactor the minimum replication factor of a new cluster; 0 for an upgraded one
     /// @return the outcome, which is complete at once if there is nothing to do
     public static CompletableFuture<ProposalOutcome> bootstrap(
-            RaftGroup meta, PlacementMachine machine, String release) {
+            RaftGroup meta, PlacementMachine machine, String release, int minFactor) {
         CompletableFuture<ProposalOutcome> done = new CompletableFuture<>();
         if (machine.isBootstrapped()) {
             done.complete(new ProposalOutcome.Accepted(0));
@@ -48,6 +50,12 @@ public final class MetaBootstrap {
                 MachineId.PLACEMENT,
                 PlacementCommand.LEVEL,
                 PlacementCommand.encode(new PlacementCommand.Bootstrap(placement)));
+        if (minFactor > 0) {
+            proposal.add(
+                    MachineId.DATA_GROUPS,
+                    DataGroupCommand.LEVEL,
+                    DataGroupCommand.encode(new DataGroupCommand.SetMinFactor(minFactor)));
+        }
         // A full disk must not keep a node from starting.
         meta.proposeFreeing(proposal);
         return done;

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Computes which nodes vote in a raft group and which one leads it. Each node applies the plan to
-/// the groups that it leads; nothing else decides this.
+/// the groups that it leads; from format level 5 on, the placement controller decides for data groups.
 ///
 /// | nodes | voters | tolerated failures |
 /// |---|---|---|
@@ -31,6 +31,12 @@ public final class VoterPlan {
     /// Returns the number of voters in a cluster of this size.
     public static int voterCount(int nodes) {
         return nodes < 3 ? 1 : nodes < 5 ? 3 : 5;
+    }
+
+    /// Returns the number of voters for these members. Leaving nodes count until enough others remain.
+    public static int voterCount(Collection<ClusterMember> members) {
+        return voterCount(
+                enoughNodesRemain(members) ? remainingNodes(members).size() : members.size());
     }
 
     /// Returns the members as a data group sees them. A node that should host no replicas counts as
@@ -86,10 +92,7 @@ public final class VoterPlan {
             }
         }
         List<Integer> remaining = remainingNodes(members);
-        int targetVoters =
-                Math.min(
-                        maxVoters,
-                        voterCount(enoughNodesRemain(members) ? remaining.size() : ids.size()));
+        int targetVoters = Math.min(maxVoters, voterCount(members));
         Zones zones = new Zones(members, voters);
         List<Integer> candidates =
                 remaining.stream()

@@ -5,6 +5,8 @@ import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroup.GroupStatus;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.peer.TcpPeerLink;
+import io.mainstay.kernel.placement.DataGroup;
+import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.platform.Clock;
 
 import org.slf4j.Logger;
@@ -16,10 +18,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /// Reconciles the voters and leaders of the raft groups that this node leads with the [VoterPlan],
-/// one change at a time. Confined to one thread.
+/// one change at a time. Of a data group with an intended placement it moves only the leadership.
+/// Confined to one thread.
 final class VoterReconciler {
 
     private static final Logger LOG = LoggerFactory.getLogger(VoterReconciler.class);
@@ -37,6 +42,7 @@ final class VoterReconciler {
     private final MembersMachine members;
     private final TcpPeerLink link;
     private final LeaderFitness fitness;
+    private final Supplier<Optional<DataGroups>> intent;
     private final Clock clock;
 
     /// The groups with a pending voter change.
@@ -63,11 +69,13 @@ final class VoterReconciler {
             MembersMachine members,
             TcpPeerLink link,
             LeaderFitness fitness,
+            Supplier<Optional<DataGroups>> intent,
             Clock clock) {
         this.groups = groups;
         this.members = members;
         this.link = link;
         this.fitness = fitness;
+        this.intent = intent;
         this.clock = clock;
     }
 
@@ -100,6 +108,11 @@ final class VoterReconciler {
             if (kind.isNodeLocal()
                     || status.role() != RaftGroup.Role.LEADER
                     || changing.contains(status.id())) {
+                continue;
+            }
+            if (kind == GroupKind.DATA && intent.get().isPresent()) {
+                transferred =
+                        transferred || rebalanceLeader(kind, status, stable, now.byNode().values());
                 continue;
             }
             Collection<ClusterMember> groupMembers =
@@ -159,8 +172,7 @@ final class VoterReconciler {
     }
 
     private void changeVoter(GroupStatus group, VoterPlan.Change change, ClusterMembers now) {
-        ClusterMember member = now.byNode().get(change.node());
-        String directory = member == null ? now.former().get(change.node()) : member.directory();
+        String directory = now.directoryOf(change.node());
         if (directory == null) {
             return;
         }
@@ -214,13 +226,21 @@ final class VoterReconciler {
             // An overloaded node's elections take seconds: an even spread is not worth that.
             return false;
         }
+        DataGroup placed = intent.get().map(all -> all.find(group.id())).orElse(null);
+        if (placed != null
+                && mayLead.contains(groups.nodeId())
+                && (placed.moving() || !mayLead.contains(placed.leader()))) {
+            return false;
+        }
         int preferred =
-                VoterPlan.preferredLeader(
-                        group.id(),
-                        roundRobinIndex(kind, group.id()),
-                        members,
-                        group.voters(),
-                        mayLead);
+                placed != null && !assigned && mayLead.contains(placed.leader())
+                        ? placed.leader()
+                        : VoterPlan.preferredLeader(
+                                group.id(),
+                                roundRobinIndex(kind, group.id()),
+                                members,
+                                group.voters(),
+                                mayLead);
         if (preferred == groups.nodeId()) {
             transferred.remove(group.id());
             return false;

@@ -133,7 +133,7 @@ public record NodeIdentity(
             return configured;
         }
         NodeIdentity stored = read(disk);
-        if (stored.joinsDataGroups()) {
+        if (stored.joined || (stored.dataFromOthers && stored.dataReplicas.isEmpty())) {
             // The cluster determines the number of groups.
             return configured;
         }

@@ -29,7 +29,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 
 /// Opens, runs and administers all raft groups of this node, which share one journal. One driver
 /// thread runs their engines, one thread syncs the journal, one applies entries, and one
@@ -345,8 +347,20 @@ public final class RaftGroups implements AutoCloseable {
     /// [broken][GroupRunner#isBroken] group. Returns false on timeout, or if a group [requires a
     /// later release][#newerFormatError].
     public boolean awaitReady(Duration timeout) throws InterruptedException {
+        return awaitReady(timeout, _ -> true);
+    }
+
+    /// Like [#awaitReady(Duration)], for some of the groups.
+    public boolean awaitReady(Duration timeout, Predicate<RaftGroup> isRequired)
+            throws InterruptedException {
         long end = platform.clock().nanoTime() + timeout.toNanos();
-        while (!notReady.await(READY_POLL_NANOS, TimeUnit.NANOSECONDS)) {
+        while (!notReady.await(READY_POLL_NANOS, TimeUnit.NANOSECONDS)
+                && hosted.all().stream()
+                        .anyMatch(
+                                runner ->
+                                        !runner.hasBeenReady()
+                                                && (isRequired.test(runner.group())
+                                                        || runner.group().newerFormat() != null))) {
             if (newerFormatError() != null || platform.clock().nanoTime() - end >= 0) {
                 return false;
             }
@@ -354,7 +368,10 @@ public final class RaftGroups implements AutoCloseable {
         // Listeners are notified on the apply thread in order, so these tasks run after them.
         CountDownLatch notified = new CountDownLatch(hosted.all().size());
         for (GroupRunner runner : hosted.all()) {
-            Runnable dropped = runner.isBroken() ? notified::countDown : () -> {};
+            Runnable dropped =
+                    runner.isBroken() || !isRequired.test(runner.group())
+                            ? notified::countDown
+                            : () -> {};
             runner.group().execute(notified::countDown, dropped);
         }
         return notified.await(end - platform.clock().nanoTime(), TimeUnit.NANOSECONDS);
@@ -383,7 +400,25 @@ public final class RaftGroups implements AutoCloseable {
     /// @return true once they are durable and the listeners are notified; false if the node had all
     ///     of them already. Fails during a backup or another change; a retry is safe
     public CompletableFuture<Boolean> addReplicas(Set<Integer> groups, int dataGroups) {
-        return changer.add(groups, dataGroups);
+        return changer.add(groups, dataGroups, false);
+    }
+
+    /// Like [#addReplicas], for new groups with this node as their sole voter. The caller ensures that
+    /// no node has ever had a replica of them.
+    public CompletableFuture<Boolean> bootstrapGroups(Set<Integer> groups, int dataGroups) {
+        return changer.add(groups, dataGroups, true);
+    }
+
+    /// Whether all [listeners][#addReplicaListener] have been notified of the replica.
+    public boolean isAnnounced(RaftGroup replica) {
+        return changer.isAnnounced(replica);
+    }
+
+    /// Sets the nodes that a replica without a leader asks for one. Without any, it asks all peers.
+    ///
+    /// @param byGroup called on the driver thread
+    public void setReplicaHints(IntFunction<List<Integer>> byGroup) {
+        wiring.replicaHints = byGroup;
     }
 
     /// Stops the replicas of data groups and deletes their data.
@@ -394,7 +429,13 @@ public final class RaftGroups implements AutoCloseable {
     /// @return false if nothing was done, because this node has none of them or may still be a
     ///     voter in one. Fails during a backup or another change; a retry is safe
     public CompletableFuture<Boolean> removeReplicas(Set<Integer> groups) {
-        return changer.remove(groups);
+        return changer.remove(groups, false);
+    }
+
+    /// Like [#removeReplicas], also for a replica that has missed its removal from the voters. The
+    /// caller ensures that it is no voter and does not become one.
+    public CompletableFuture<Boolean> discardReplicas(Set<Integer> groups) {
+        return changer.remove(groups, true);
     }
 
     /// Returns the other nodes whose replicas keep up with a group that this node leads.
@@ -408,12 +449,24 @@ public final class RaftGroups implements AutoCloseable {
     /// @param directory the node's [#directoryId()]
     /// @return an empty string on success, else the name of the error; a retry is safe
     public CompletableFuture<String> addVoter(int group, int node, String directory) {
-        return quorums.addVoter(group, node, directory);
+        return changeVoter(group, QuorumAdmin.ANY_TERM, node, directory, true);
     }
 
     /// Demotes a voter to an observer; the reverse of [#addVoter].
     public CompletableFuture<String> removeVoter(int group, int node, String directory) {
-        return quorums.removeVoter(group, node, directory);
+        return changeVoter(group, QuorumAdmin.ANY_TERM, node, directory, false);
+    }
+
+    /// Like [#addVoter] or [#removeVoter], but only if this node leads the group in that term.
+    public CompletableFuture<String> changeVoter(
+            int group, int term, int node, String directory, boolean add) {
+        return quorums.changeVoter(group, term, node, directory, add);
+    }
+
+    /// Returns the sorted voters of a group that this node leads in that term; none if it does not, or
+    /// if the latest voter change is not committed.
+    public CompletableFuture<List<Integer>> committedVoters(int group, int term) {
+        return quorums.committedVoters(group, term);
     }
 
     /// Transfers the leadership of a group if this node has it. Proposals submitted meanwhile are

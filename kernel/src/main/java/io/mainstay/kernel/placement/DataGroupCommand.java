@@ -65,6 +65,11 @@ public sealed interface DataGroupCommand {
 
     int MARK_LOST = 10;
 
+    /// Sets [DataGroups#rebalancing].
+    record SetRebalancing(boolean requested) implements DataGroupCommand {}
+
+    int SET_REBALANCING = 11;
+
     /// Encodes the kind, then the fields.
     static ByteBuffer encode(DataGroupCommand command) {
         FieldWriter out = new FieldWriter(32);
@@ -88,6 +93,8 @@ public sealed interface DataGroupCommand {
                     out.number(CAUGHT_UP).number(group).number(version).number(node);
             case CompleteMove(int group, long version) ->
                     out.number(COMPLETE_MOVE).number(group).number(version);
+            case SetRebalancing(boolean requested) ->
+                    out.number(SET_REBALANCING).number(requested ? 1 : 0);
             case CancelCreate(int group) -> out.number(CANCEL_CREATE).number(group);
             case MarkLost(int group, long version) ->
                     out.number(MARK_LOST).number(group).number(version);
@@ -119,6 +126,7 @@ public sealed interface DataGroupCommand {
             case COMPLETE_MOVE -> new CompleteMove(subject, in.number());
             case CANCEL_CREATE -> new CancelCreate(subject);
             case MARK_LOST -> new MarkLost(subject, in.number());
+            case SET_REBALANCING -> new SetRebalancing(subject != 0);
             default -> throw new Check.InvariantViolation("unknown data group command " + kind);
         };
     }

@@ -23,13 +23,15 @@ import java.util.function.IntToLongFunction;
 /// @param minFactor the lowest replication factor of a new queue or topic
 /// @param requestedFactors the factors for which groups were requested
 /// @param acceptsReplicas the setting `cluster.replicas` of each node that has reported it
+/// @param rebalancing whether the operator has requested a rebalance that is not complete yet
 public record DataGroups(
         SortedMap<Integer, DataGroup> byId,
         int initialCount,
         int lastId,
         int minFactor,
         Set<Integer> requestedFactors,
-        Map<Integer, Boolean> acceptsReplicas) {
+        Map<Integer, Boolean> acceptsReplicas,
+        boolean rebalancing) {
     public static final int DEFAULT_FACTOR = 3;
     public static final int MAX_FACTOR = 5;
 
@@ -46,6 +48,12 @@ public record DataGroups(
 
     public @Nullable DataGroup find(int id) {
         return byId.get(id);
+    }
+
+    /// Returns the nodes that may be voters of a group; none if they are unknown.
+    public List<Integer> hostsOf(int id) {
+        DataGroup group = byId.get(id);
+        return group == null ? List.of() : group.hosts();
     }
 
     /// Returns the ids of the active groups, which are all that hold data, in order.

@@ -46,6 +46,7 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
     private final SortedSet<Integer> requestedFactors = new TreeSet<>();
     private final SortedMap<Integer, Boolean> acceptsReplicas = new TreeMap<>();
     private int lastCreated;
+    private boolean rebalancing;
     private int minFactor = DataGroups.DEFAULT_FACTOR;
 
     /// Null after a change.
@@ -73,7 +74,13 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
             GroupKind.DATA.ids(count).forEach(id -> all.putIfAbsent(id, notAdopted(id)));
             applied =
                     new DataGroups(
-                            all, count, lastId(), minFactor, requestedFactors, acceptsReplicas);
+                            all,
+                            count,
+                            lastId(),
+                            minFactor,
+                            requestedFactors,
+                            acceptsReplicas,
+                            rebalancing);
         }
         return applied;
     }
@@ -118,6 +125,10 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
             }
             case SetMinFactor(int factor) -> {
                 minFactor = factor;
+                yield true;
+            }
+            case DataGroupCommand.SetRebalancing(boolean requested) -> {
+                rebalancing = requested;
                 yield true;
             }
             case RequestFactor(int factor) -> requestedFactors.add(factor);
@@ -214,7 +225,7 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
         acceptsReplicas.forEach((node, accepts) -> out.number(node).flag(accepts));
         out.number(groups.size());
         groups.values().forEach(group -> group.write(out));
-        sink.write(out.finish());
+        sink.write(out.flag(rebalancing).finish());
     }
 
     @Override
@@ -237,6 +248,7 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
             DataGroup group = DataGroup.read(in);
             groups.put(group.id(), group);
         }
+        rebalancing = in.flag();
         applied = null;
     }
 

@@ -92,7 +92,7 @@ class ClusterManagerTest {
         cluster.connect(groups);
         groups.start();
         assertThat(groups.awaitReady(READY)).isTrue();
-        MetaBootstrap.bootstrap(groups.meta(), placement, "0").get(30, TimeUnit.SECONDS);
+        MetaBootstrap.bootstrap(groups.meta(), placement, "0", 0).get(30, TimeUnit.SECONDS);
         cluster.onStarted(Map.of());
         return node;
     }

@@ -137,7 +137,37 @@ public final class SettingsCatalog {
                         Type.SWITCH,
                         "cluster.replicas",
                         "true",
-                        "Whether this node hosts data replicas (queues, topics and transactions). The first three nodes of a cluster can host them; a node keeps the replicas that it already has."));
+                        "Whether this node hosts data replicas (queues, topics and transactions). If false, its replicas move to other nodes as far as those can take them."));
+        to.add(
+                Setting.of(
+                        Type.SWITCH,
+                        "cluster.auto-balance",
+                        "true",
+                        "Whether replicas move automatically to even out zones, counts, disk use and load. Repairs and leader balancing do not depend on it. Set it on every node."));
+        to.add(
+                Setting.number(
+                        "cluster.max-moves-per-node",
+                        "4",
+                        "",
+                        1,
+                        1000,
+                        "Maximum number of replicas that one node builds at a time. Set it on every node."));
+        to.add(
+                Setting.number(
+                        "cluster.rebuild-after-ms",
+                        "900000",
+                        "ms",
+                        0,
+                        30L * 86_400_000,
+                        "Downtime of a node after which its replicas are rebuilt on other nodes; 0 for never. Set it on every node."));
+        to.add(
+                Setting.number(
+                        "cluster.min-replication-factor",
+                        "0",
+                        "",
+                        0,
+                        5,
+                        "Lowest replication factor of new queues and topics; 2 means 3, and 4 means 5. A node stores it for the whole cluster when it starts. 0 keeps the stored value: at first 1, or 3 after an upgrade from 0.2.0 or earlier."));
         to.add(
                 Setting.number(
                         "cluster.copy-bytes-per-second",

@@ -2,8 +2,10 @@ package io.mainstay.server.controller;
 
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.ClusterMember;
+import io.mainstay.kernel.cluster.Placement;
 import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.cluster.VoterPlan;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
@@ -26,6 +28,9 @@ import java.util.stream.Collectors;
 /// queues, topics and transactions. Acquires them when too few other nodes have them. Releases them
 /// when the operator has moved them and the other nodes have them all. The node keeps running; only
 /// the listeners that need the replicas open and close. Confined to one thread.
+///
+/// This holds below format level 5. From then on the placement controller decides group by group,
+/// and this class only opens the listeners.
 public final class LocalReplicaManager {
 
     private static final Logger LOG = LoggerFactory.getLogger(LocalReplicaManager.class);
@@ -75,12 +80,18 @@ public final class LocalReplicaManager {
         this.listeners = listeners;
     }
 
+    /// Whether nodes acquire and release all data replicas together at the cluster's format level.
+    public static boolean isResponsible(Placement placement) {
+        return ReplacementReconciler.supportsReplicaMoves(placement)
+                && placement.level() < FormatLevel.V0_3;
+    }
+
     /// Whether a change may be needed. Only then is it worth querying the other nodes.
     boolean mayNeedChange() {
         Collection<ClusterMember> members = cluster.members().byNode().values();
         boolean hasReplicas = !groups.hosted(GroupKind.DATA).isEmpty();
         return members.size() > 1
-                && ReplacementReconciler.supportsReplicaMoves(placement.placement())
+                && isResponsible(placement.placement())
                 && (hasReplicas ? isReleaseRequested(members, groups.nodeId()) : acceptsReplicas);
     }
 
@@ -92,7 +103,7 @@ public final class LocalReplicaManager {
     void reconcile(ClusterStatusSnapshot now) {
         Collection<ClusterMember> members = cluster.members().byNode().values();
         int self = groups.nodeId();
-        if (!now.canStop(self)) {
+        if (!now.canStop(self) || !isResponsible(placement.placement())) {
             return;
         }
         if (!groups.hosted(GroupKind.DATA).isEmpty()) {
@@ -234,6 +245,10 @@ public final class LocalReplicaManager {
     /// Opens the listeners once newly acquired replicas have caught up, or a release was cancelled.
     /// Called in every tick.
     void openListenersIfReady() {
+        if (!listeners.areOpen() && placement.placement().level() >= FormatLevel.V0_3) {
+            openListeners();
+            return;
+        }
         if (listeners.areOpen()
                 || groups.hosted(GroupKind.DATA).isEmpty()
                 || (isReleaseRequested(cluster.members().byNode().values(), groups.nodeId())
@@ -252,6 +267,10 @@ public final class LocalReplicaManager {
             Thread.currentThread().interrupt();
             return;
         }
+        openListeners();
+    }
+
+    private void openListeners() {
         try {
             listeners.open();
             loggedFailure = "";

@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/// Starts a node's heads (protocol listeners) and lists their endpoints. The heads that need data
-/// replicas open and close when the node gains and loses those. Thread-safe.
+/// Starts a node's heads (protocol listeners) and lists their endpoints. Below format level 5, the
+/// heads that need data replicas open and close when the node gains and loses those. Thread-safe.
 final class HeadManager implements LocalReplicaManager.DataListeners {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeadManager.class);
@@ -44,13 +44,13 @@ final class HeadManager implements LocalReplicaManager.DataListeners {
 
     /// Starts the enabled heads, one after the other.
     ///
-    /// @param hasDataReplicas whether this node hosts replicas of queues, topics and transactions
+    /// @param servesData whether this node can serve queues, topics and transactions
     /// @param parts receives what stops the heads
     /// @throws IOException from the first head that fails to start; the earlier ones are in `parts`
     synchronized void start(
             List<HeadFactory> factories,
             HeadContext headContext,
-            boolean hasDataReplicas,
+            boolean servesData,
             CloseableStack parts)
             throws IOException {
         for (HeadFactory factory : factories) {
@@ -63,7 +63,7 @@ final class HeadManager implements LocalReplicaManager.DataListeners {
             if (factory.requiresDataReplica()) {
                 dataFactories.add(factory);
             }
-            if (factory.requiresDataReplica() && !hasDataReplicas) {
+            if (factory.requiresDataReplica() && !servesData) {
                 closedFactories.add(factory);
                 LOG.info(
                         "Not serving {} on this node: the data replicas that it needs are on other nodes",

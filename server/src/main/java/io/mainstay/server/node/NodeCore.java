@@ -2,6 +2,7 @@ package io.mainstay.server.node;
 
 import io.mainstay.cli.VersionCommand;
 import io.mainstay.common.NodeServices;
+import io.mainstay.common.setting.SettingValues;
 import io.mainstay.kernel.cluster.AdvertisedPeerAddress;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.JoinTarget;
@@ -9,6 +10,8 @@ import io.mainstay.kernel.cluster.MetaBootstrap;
 import io.mainstay.kernel.cluster.Placement;
 import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.cluster.SeedNodes;
+import io.mainstay.kernel.controller.PlacementConfig;
+import io.mainstay.kernel.controller.PlacementService;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
@@ -25,7 +28,7 @@ import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.PeerCalls;
-import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.DataGroupsMachine;
 import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.kernel.placement.GroupProvisioner;
@@ -37,7 +40,6 @@ import io.mainstay.platform.real.RealPlatform;
 import io.mainstay.server.config.DataDirectoryValidator;
 import io.mainstay.server.config.NodeConfig;
 import io.mainstay.server.controller.LocalReplicaManager;
-import io.mainstay.server.controller.ReplacementReconciler;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,7 +52,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -175,9 +177,13 @@ public record NodeCore(
         DataGroupsMachine dataGroups =
                 new DataGroupsMachine(() -> placement.applied().queues().groups());
         services.register(DataGroupsMachine.class, dataGroups);
-        services.register(
-                GroupProvisioner.class,
-                _ -> CompletableFuture.completedFuture(DataGroups.DEFAULT_FACTOR));
+        cluster.setPlacementIntent(
+                () ->
+                        placement.placement().level() >= FormatLevel.V0_3
+                                ? Optional.of(dataGroups.view())
+                                : Optional.empty());
+        boolean isNew =
+                RaftGroups.hasBootstrapped(platform) == null && effectiveConfig.joinInfo() == null;
         AtomicReference<RaftGroups> opened = new AtomicReference<>();
         DomainContext context =
                 new DomainContext(
@@ -199,9 +205,12 @@ public record NodeCore(
                         movedState(domains),
                         cluster.link());
         opened.set(groups);
-        // Until `meta` is replayed its level may be too low for the state of the other groups.
-        groups.limitMetaFormatLevel(
-                () -> Math.max(FormatLevel.TOOLS, placement.placement().level()));
+        groups.setReplicaHints(group -> dataGroups.view().hostsOf(group));
+        if (!isNew) {
+            // Until `meta` is replayed its level may be too low for the state of the other groups.
+            groups.limitMetaFormatLevel(
+                    () -> Math.max(FormatLevel.TOOLS, placement.placement().level()));
+        }
         parts.add(groups);
         cluster.connect(groups);
         groups.setCommitDelay(
@@ -211,15 +220,18 @@ public record NodeCore(
                 new NodeCore(
                         platform, journal, groups, services, List.copyOf(domains), cluster, parts);
         StartupRemovalGuard.runGuarded(
-                cluster.removed(), () -> core.startDomains(config, placement, progress));
+                cluster.removed(), () -> core.startDomains(config, placement, isNew, progress));
         return core;
     }
 
     /// Waits until the raft groups are in service, and starts the domains.
     private void startDomains(
-            NodeConfig config, PlacementMachine placement, StartupProgressLogger progress)
+            NodeConfig config,
+            PlacementMachine placement,
+            boolean isNew,
+            StartupProgressLogger progress)
             throws IOException, InterruptedException {
-        StartupReadiness readiness = new StartupReadiness(groups, cluster);
+        StartupReadiness readiness = new StartupReadiness(groups, cluster, this::isEssential);
         progress.step(readiness::describeWait);
         if (!readiness.await(READY_TIMEOUT)) {
             String newer = groups.newerFormatError();
@@ -234,14 +246,19 @@ public record NodeCore(
                             + " s: see the log");
         }
         progress.step("waiting for the cluster bootstrap");
-        bootstrapCluster(groups.meta(), placement);
+        bootstrapCluster(
+                groups.meta(),
+                placement,
+                isNew
+                        ? Math.max(1, config.values().intValue("cluster.min-replication-factor"))
+                        : 0);
         if (cluster.members().byNode().size() < 2) {
             raiseFormatLevel(groups.meta(), placement);
         }
         groups.limitFormatLevel(() -> placement.placement().level());
         if (config.values().isOn("cluster.replicas")
                 && groups.hosted(GroupKind.DATA).isEmpty()
-                && ReplacementReconciler.supportsReplicaMoves(placement.placement())
+                && LocalReplicaManager.isResponsible(placement.placement())
                 && cluster.isAmongFirstDataNodes(DATA_REPLICAS)) {
             LOG.info("Acquiring data replicas on this node");
             LocalReplicaManager.addAll(groups, placement);
@@ -265,6 +282,7 @@ public record NodeCore(
                         () -> placement.placement().level() >= FormatLevel.V0_3);
         groups.addReplicaListener(directory);
         services.register(GroupDirectory.class, directory);
+        registerPlacementService(config, directory);
         ServiceRuntime runtime =
                 new ServiceRuntime(
                         groups::addReplicaListener,
@@ -282,6 +300,36 @@ public record NodeCore(
         runtime.start(platform.threads());
         RestoreMarker.complete(platform.disk(), domains);
         parts.add(() -> transferLeadership(groups));
+    }
+
+    /// Starts placing replicas, which a trial start does not.
+    void startPlacement() {
+        PlacementService service = services.get(PlacementService.class);
+        parts.add(service);
+        service.start(platform.threads());
+    }
+
+    private void registerPlacementService(NodeConfig config, GroupDirectory directory) {
+        SettingValues settings = config.values();
+        DataGroupsMachine dataGroups = services.get(DataGroupsMachine.class);
+        PlacementService service =
+                new PlacementService(
+                        groups,
+                        dataGroups::view,
+                        new NodeClusterProbe(cluster, directory, config.journal().watermarkBytes()),
+                        new PlacementConfig(
+                                settings.isOn("cluster.replicas"),
+                                settings.intValue("cluster.min-replication-factor"),
+                                settings.isOn("cluster.auto-balance"),
+                                settings.intValue("cluster.max-moves-per-node"),
+                                Duration.ofMillis(settings.number("cluster.rebuild-after-ms")),
+                                PlacementConfig.DEFAULT_CANCEL_AFTER,
+                                PlacementConfig.DEFAULT_BALANCE_AFTER),
+                        platform.clock());
+        dataGroups.addListener(service::wakeUp);
+        cluster.machine().addListener(service::wakeUp);
+        services.register(PlacementService.class, service);
+        services.register(GroupProvisioner.class, service);
     }
 
     private static List<StateMachine<?, ?>> machines(
@@ -314,11 +362,11 @@ public record NodeCore(
         };
     }
 
-    private static void bootstrapCluster(RaftGroup meta, PlacementMachine placement)
+    private static void bootstrapCluster(RaftGroup meta, PlacementMachine placement, int minFactor)
             throws IOException, InterruptedException {
         try {
             ProposalOutcome outcome =
-                    MetaBootstrap.bootstrap(meta, placement, VersionCommand.version())
+                    MetaBootstrap.bootstrap(meta, placement, VersionCommand.version(), minFactor)
                             .get(READY_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             if (!placement.isBootstrapped()) {
                 throw new NodeStartException("Cluster bootstrap failed: " + outcome);
@@ -389,11 +437,27 @@ public record NodeCore(
                 defaults.maxPendingBytes());
     }
 
-    /// Whether the node serves clients: every locally hosted raft group has a leader, on any node,
+    /// Whether the node is of no use while this replica has no leader. That is not so for a data group
+    /// that is moving, or that only some of the nodes host.
+    private boolean isEssential(RaftGroup replica) {
+        if (!replica.info().isData()) {
+            return true;
+        }
+        DataGroup group = services.get(DataGroupsMachine.class).view().find(replica.id());
+        if (group == null || !group.isActive()) {
+            return false;
+        }
+        Set<Integer> members = cluster.members().byNode().keySet();
+        return !group.isAdopted() || (!group.moving() && group.replicas().containsAll(members));
+    }
+
+    /// Whether the node serves clients: every essential raft group has a leader, on any node,
     /// and the journal accepts writes.
     public boolean isReady() {
         return !journal.hasFailed()
-                && groups.hosted().stream().allMatch(group -> group.status().role().hasLeader());
+                && groups.hosted().stream()
+                        .filter(this::isEssential)
+                        .allMatch(group -> group.status().role().hasLeader());
     }
 
     @Override

@@ -23,6 +23,7 @@ import io.mainstay.kernel.cluster.ImpairmentFailover;
 import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.cluster.VitalsMonitor;
 import io.mainstay.kernel.domain.Domain;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.Messaging;
@@ -102,6 +103,7 @@ public final class ServerNode implements StartedNode {
             }
             NodeCore core = NodeCore.open(config, services, progress);
             node.parts.add(core);
+            core.startPlacement();
             AdminUserBootstrap.createIfNeeded(config, services.get(AccessControl.class));
             NetworkExposureCheck.check(config, services.get(AccessControl.class));
             UserWarningFile.watch(
@@ -270,7 +272,8 @@ public final class ServerNode implements StartedNode {
                         heads::endpoints,
                         metrics,
                         parts::add),
-                !core.groups().hosted(GroupKind.DATA).isEmpty(),
+                services.get(PlacementMachine.class).placement().level() >= FormatLevel.V0_3
+                        || !core.groups().hosted(GroupKind.DATA).isEmpty(),
                 parts);
         vitals.onStarted();
     }

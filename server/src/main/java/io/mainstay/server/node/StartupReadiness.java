@@ -6,10 +6,16 @@ import io.mainstay.kernel.group.RaftGroups;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// Waits until the raft groups of a starting node are in service, and describes what is missing.
-record StartupReadiness(RaftGroups groups, ClusterManager cluster) {
+///
+/// @param isEssential selects the replicas without which the node does not start
+record StartupReadiness(
+        RaftGroups groups, ClusterManager cluster, Predicate<RaftGroup> isEssential) {
+    /// The polls for which the other replicas are awaited too. They may be stale, or lack a quorum.
+    private static final int GRACE_POLLS = 3;
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
@@ -20,7 +26,11 @@ record StartupReadiness(RaftGroups groups, ClusterManager cluster) {
     /// @return false after the timeout, or if a raft group needs a later release
     boolean await(Duration stallTimeout) throws InterruptedException {
         long before = -1;
-        for (int stalledSeconds = 0; !groups.awaitReady(POLL_INTERVAL); stalledSeconds++) {
+        int polls = 0;
+        for (int stalledSeconds = 0;
+                !groups.awaitReady(
+                        POLL_INTERVAL, polls++ < GRACE_POLLS ? _ -> true : this::isRequired);
+                stalledSeconds++) {
             long progress = progress();
             if (progress != before || !cluster.describeUnreachable().isEmpty()) {
                 stalledSeconds = 0;
@@ -31,6 +41,11 @@ record StartupReadiness(RaftGroups groups, ClusterManager cluster) {
             }
         }
         return true;
+    }
+
+    /// A sole voter depends on no other node.
+    private boolean isRequired(RaftGroup replica) {
+        return isEssential.test(replica) || !replica.isReplicated();
     }
 
     /// Returns a number that grows with each appended or applied entry.

@@ -75,6 +75,7 @@ final class InProcessCluster implements AutoCloseable {
                 .forEach(port -> all.put(port.id() + ".enabled", "false"));
         NodeCore core = NodeCore.open(ConfigLoader.load(catalog, null, all, Map.of()));
         nodes.put(name, core);
+        core.startPlacement();
         core.domains().forEach(Domain::onListening);
         core.cluster().onStarted(Map.of());
         return core;

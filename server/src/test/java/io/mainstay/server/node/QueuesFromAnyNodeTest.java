@@ -67,6 +67,7 @@ class QueuesFromAnyNodeTest {
         NodeServices services = new NodeServices();
         NodeCore core = NodeCore.open(ConfigLoader.load(null, all, Map.of()), services);
         nodes.put(name, core);
+        core.startPlacement();
         core.domains().forEach(Domain::onListening);
         core.cluster().onStarted(Map.of());
         return core;

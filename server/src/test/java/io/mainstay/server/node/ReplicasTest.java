@@ -40,7 +40,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// A node with a backlog grows into a cluster of three, and its queues survive its loss with the
@@ -167,8 +166,7 @@ class ReplicasTest {
             NodeCore without = cores.all().get(name);
             assertThat(without.groups().hosted(GroupKind.DATA)).isEmpty();
             without.close();
-            NodeCore again = cores.restart(name, Map.of("cluster.replicas", "true"));
-            assertThat(again.groups().hosted(GroupKind.DATA)).isNotEmpty();
+            cores.restart(name, Map.of("cluster.replicas", "true"));
         }
         await().atMost(TIMEOUT).until(() -> allVote(one));
     }
@@ -178,15 +176,14 @@ class ReplicasTest {
                 .allMatch(group -> Set.copyOf(group.status().voters()).equals(Set.of(voters)));
     }
 
-    /// Moves the replicas of `from` to `to`, which has none.
+    /// Moves all replicas off `from`, and lets `to` host replicas.
     ///
     /// @param voters the expected voters afterwards
     private void move(String from, String to, Integer... voters) throws Exception {
         NodeCore giving = cores.all().get(from);
-        Set<Integer> ids =
-                giving.groups().hosted(GroupKind.DATA).stream()
-                        .map(RaftGroup::id)
-                        .collect(Collectors.toSet());
+        assertThat(giving.groups().removeReplicas(Set.copyOf(GroupKind.DATA.ids(8))).get())
+                .as("it is still a voter")
+                .isFalse();
         ClusterManager cluster = giving.cluster();
         cluster.setReplicaPreference(
                         giving.groups().nodeId(), ClusterMember.ReplicaPreference.ELSEWHERE)
@@ -195,13 +192,11 @@ class ReplicasTest {
                         cores.all().get(to).groups().nodeId(),
                         ClusterMember.ReplicaPreference.WANTED)
                 .get(60, TimeUnit.SECONDS);
-        assertThat(giving.groups().removeReplicas(ids).get()).as("it is still a voter").isFalse();
-        NodeCore taking = cores.all().get(to);
-        assertThat(taking.groups().addReplicas(ids, ids.size()).get()).isTrue();
-        assertThat(taking.groups().hosted(GroupKind.DATA)).hasSameSizeAs(ids);
-        await().atMost(TIMEOUT).until(() -> hasVoters(taking, voters) && hasVoters(giving, voters));
-        await().atMost(TIMEOUT).until(() -> giving.groups().removeReplicas(ids).get());
-        assertThat(giving.groups().hosted(GroupKind.DATA)).isEmpty();
+        await().atMost(TIMEOUT)
+                .until(
+                        () ->
+                                giving.groups().hosted(GroupKind.DATA).isEmpty()
+                                        && hasVoters(cores.all().get(to), voters));
     }
 
     /// The node that bootstrapped the cluster releases its replicas and later acquires them again,

@@ -26,7 +26,7 @@ class PartitionPlacerTest {
             groups.put(id, DataGroup.settled(id, 3, List.of(1, 2, 3), 1 + id % 3));
         }
         groups.put(7, DataGroup.settled(7, 1, List.of(1), 1));
-        return new DataGroups(groups, 3, 7, 1, Set.of(), Map.of());
+        return new DataGroups(groups, 3, 7, 1, Set.of(), Map.of(), false);
     }
 
     private final TopicsMachine machine =

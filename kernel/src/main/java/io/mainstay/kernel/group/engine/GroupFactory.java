@@ -149,6 +149,7 @@ record GroupFactory(
                         outbox,
                         rules,
                         initialVoters,
+                        () -> wiring.replicaHints.apply(storage.id()),
                         incarnation,
                         snapshotFetcher,
                         time);

@@ -161,7 +161,7 @@ public final class GroupRebuilder {
         nextAttemptAt = group.clock.nanoTime() + wait;
         writtenUpTo = group.journal.end();
         state = State.WAITING;
-        if (!group.journal.hasFailed()) {
+        if (!group.journal.hasFailed() && !group.isPermanentlyFenced()) {
             LOG.warn(
                     "Raft group {} will be rebuilt in {} ms (attempt {})",
                     group.name,

@@ -21,7 +21,7 @@ public final class GroupRunner implements SnapshotServer.Replica {
     private final GroupRebuilder rebuilder;
     private volatile GroupEngine engine;
     private volatile GroupApplier applier;
-    private boolean ready;
+    private volatile boolean ready;
 
     // Confined to the driver thread.
     private long dueAt;
@@ -97,6 +97,11 @@ public final class GroupRunner implements SnapshotServer.Replica {
     /// See [GroupApplier#applyCheapRound].
     boolean applyCheap() {
         return !ready || applier.applyCheapRound();
+    }
+
+    /// Whether [#becomesReady] has returned true. Any thread.
+    public boolean hasBeenReady() {
+        return ready;
     }
 
     /// Returns true once, when the group first becomes [ready][LocalGroup#isReady] or

@@ -11,6 +11,9 @@ import io.mainstay.kernel.group.transport.PeerLink;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Clock;
 
+import java.util.List;
+import java.util.function.IntFunction;
+
 /// Supplies the peer link, the settings and the replaceable components of a node's raft groups.
 /// Tests override parts of it.
 public class GroupWiring {
@@ -20,6 +23,9 @@ public class GroupWiring {
 
     /// See [io.mainstay.kernel.group.RaftGroups#setTimeoutFactor].
     public volatile int timeoutFactor = 1;
+
+    /// See [io.mainstay.kernel.group.RaftGroups#setReplicaHints].
+    public volatile IntFunction<List<Integer>> replicaHints = _ -> List.of();
 
     public GroupWiring(PeerLink link) {
         this.link = link;

@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 
 /// The voters with which a raft group is bootstrapped. Later voter sets are stored in its log.
@@ -66,10 +67,10 @@ public record InitialVoters(List<Voter> all) {
 
     /// Returns the id of the node at that address, or -1.
     ///
-    /// @param peers ids of the nodes that this one has links to
-    int idOf(String host, int port, List<Integer> peers) {
+    /// @param anyPeer chooses the node for a placeholder address
+    int idOf(String host, int port, IntSupplier anyPeer) {
         if (host.equals(ANY_PEER)) {
-            return peers.isEmpty() ? -1 : peers.get(port % peers.size());
+            return anyPeer.getAsInt();
         }
         for (Voter voter : all) {
             if (voter.address.getHostString().equals(host) && voter.address.getPort() == port) {

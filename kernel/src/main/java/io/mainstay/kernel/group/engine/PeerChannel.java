@@ -44,6 +44,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /// The raft engine's network channel for one group. Sends its requests and responses as frames
 /// through the node's [RaftOutbox]. Confined to the driver thread.
@@ -62,6 +63,7 @@ final class PeerChannel implements NetworkChannel {
     private final RaftOutbox outbox;
     private final HoldRules rules;
     private final InitialVoters initialVoters;
+    private final Supplier<List<Integer>> replicaHints;
     private final long incarnation;
 
     /// The in-flight request by node. The engine has at most one per node, so a newer one means
@@ -79,6 +81,7 @@ final class PeerChannel implements NetworkChannel {
 
     private @Nullable KafkaRaftClient<ByteBuffer> client;
     private int correlationId;
+    private int leaderSearches;
 
     /// The preferred next leader when this replica resigns, or -1.
     private int successor = -1;
@@ -89,6 +92,7 @@ final class PeerChannel implements NetworkChannel {
             RaftOutbox outbox,
             HoldRules rules,
             InitialVoters initialVoters,
+            Supplier<List<Integer>> replicaHints,
             long incarnation,
             SnapshotFetcher snapshotFetcher,
             EngineClock time) {
@@ -97,6 +101,7 @@ final class PeerChannel implements NetworkChannel {
         this.outbox = outbox;
         this.rules = rules;
         this.initialVoters = initialVoters;
+        this.replicaHints = replicaHints;
         this.incarnation = incarnation;
         this.snapshotFetcher = snapshotFetcher;
         this.time = time;
@@ -148,7 +153,7 @@ final class PeerChannel implements NetworkChannel {
         int id =
                 node.id() >= 0
                         ? node.id()
-                        : initialVoters.idOf(node.host(), node.port(), outbox.peers());
+                        : initialVoters.idOf(node.host(), node.port(), this::nextPeerToAsk);
         if (id == group.nodeId || id < 0) {
             future.complete(unreachable(request));
             return future;
@@ -181,6 +186,14 @@ final class PeerChannel implements NetworkChannel {
                 rules.requestSyncPosition(ApiKeys.forId(message.apiKey()), outbox.journalEnd()),
                 () -> future.complete(unreachable(request)));
         return future;
+    }
+
+    /// Returns the next node to ask for the leader, or -1. One without a replica would not respond.
+    private int nextPeerToAsk() {
+        List<Integer> hinted =
+                replicaHints.get().stream().filter(node -> node != group.nodeId).toList();
+        List<Integer> nodes = hinted.isEmpty() ? outbox.peers() : hinted;
+        return nodes.isEmpty() ? -1 : nodes.get(Math.floorMod(leaderSearches++, nodes.size()));
     }
 
     private void delayCommitNotification(FetchRequestData fetch) {

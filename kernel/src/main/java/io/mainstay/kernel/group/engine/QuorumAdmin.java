@@ -3,6 +3,7 @@ package io.mainstay.kernel.group.engine;
 import io.mainstay.platform.Clock;
 
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +20,8 @@ public final class QuorumAdmin {
 
     /// A replica that has not fetched for this long is down or is installing a snapshot.
     private static final long FOLLOWER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    public static final int ANY_TERM = -1;
 
     private final HostedGroups hosted;
     private final RaftScheduler scheduler;
@@ -49,25 +52,44 @@ public final class QuorumAdmin {
         return active;
     }
 
-    /// See [io.mainstay.kernel.group.RaftGroups#addVoter].
-    public CompletableFuture<String> addVoter(int group, int node, String directory) {
+    /// See [io.mainstay.kernel.group.RaftGroups#changeVoter].
+    public CompletableFuture<String> changeVoter(
+            int group, int term, int node, String directory, boolean add) {
+        Uuid id = Uuid.fromString(directory);
         return runOnLeader(
-                group, engine -> engine.membership().addVoter(node, Uuid.fromString(directory)));
+                group,
+                term,
+                engine ->
+                        add
+                                ? engine.membership().addVoter(node, id)
+                                : engine.membership().removeVoter(node, id));
     }
 
-    /// See [io.mainstay.kernel.group.RaftGroups#removeVoter].
-    public CompletableFuture<String> removeVoter(int group, int node, String directory) {
-        return runOnLeader(
-                group, engine -> engine.membership().removeVoter(node, Uuid.fromString(directory)));
+    /// See [io.mainstay.kernel.group.RaftGroups#committedVoters].
+    public CompletableFuture<List<Integer>> committedVoters(int group, int term) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    GroupRunner runner = findLed(group, term);
+                    return runner != null && runner.engine().membership().isVoterSetCommitted()
+                            ? runner.group().status().voters()
+                            : List.of();
+                },
+                scheduler::runOnDriver);
+    }
+
+    private @Nullable GroupRunner findLed(int group, int term) {
+        GroupRunner runner = hosted.find(group);
+        int led = runner == null ? -1 : runner.group().leaderTerm;
+        return led >= 0 && (term == ANY_TERM || term == led) ? runner : null;
     }
 
     private CompletableFuture<String> runOnLeader(
-            int id, Function<GroupEngine, CompletableFuture<String>> task) {
+            int id, int term, Function<GroupEngine, CompletableFuture<String>> task) {
         CompletableFuture<String> result = new CompletableFuture<>();
         scheduler.runOnDriver(
                 () -> {
-                    GroupRunner runner = hosted.find(id);
-                    if (runner == null || runner.group().leaderTerm < 0) {
+                    GroupRunner runner = findLed(id, term);
+                    if (runner == null) {
                         result.complete("NOT_LEADER");
                         return;
                     }

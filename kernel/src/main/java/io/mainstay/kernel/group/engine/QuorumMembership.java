@@ -133,7 +133,7 @@ public final class QuorumMembership {
         }
     }
 
-    private boolean isVoterSetCommitted() {
+    boolean isVoterSetCommitted() {
         return EngineAccess.lastVoterSetOffset(client) < group.log.committedEnd();
     }
 

@@ -94,13 +94,24 @@ public final class ReplicaChanger {
     }
 
     /// See [io.mainstay.kernel.group.RaftGroups#addReplicas].
-    public CompletableFuture<Boolean> add(Set<Integer> groups, int dataGroups) {
-        return begin(new Addition(groups, dataGroups));
+    ///
+    /// @param bootstrap whether the groups are new, with this node as their sole voter
+    public CompletableFuture<Boolean> add(Set<Integer> groups, int dataGroups, boolean bootstrap) {
+        return begin(new Addition(groups, dataGroups, bootstrap));
     }
 
     /// See [io.mainstay.kernel.group.RaftGroups#removeReplicas].
-    public CompletableFuture<Boolean> remove(Set<Integer> groups) {
-        return begin(new Removal(groups));
+    ///
+    /// @param force whether to remove replicas that take themselves for voters, too
+    public CompletableFuture<Boolean> remove(Set<Integer> groups, boolean force) {
+        return begin(new Removal(groups, force));
+    }
+
+    /// See [io.mainstay.kernel.group.RaftGroups#isAnnounced].
+    public boolean isAnnounced(RaftGroup replica) {
+        synchronized (listeners) {
+            return replica.equals(announced.get(replica.id()));
+        }
     }
 
     private synchronized CompletableFuture<Boolean> begin(Change change) {
@@ -254,10 +265,12 @@ public final class ReplicaChanger {
         private record NewReplica(GroupStorage storage, StateMachineSet machines) {}
 
         private final int dataGroups;
+        private final boolean bootstrap;
         private final List<NewReplica> replicas = new ArrayList<>();
 
-        Addition(Set<Integer> groups, int dataGroups) {
+        Addition(Set<Integer> groups, int dataGroups, boolean bootstrap) {
             super(groups);
+            this.bootstrap = bootstrap;
             this.dataGroups = dataGroups;
         }
 
@@ -271,7 +284,9 @@ public final class ReplicaChanger {
             NodeIdentity before = factory.identity();
             SortedMap<Integer, Uuid> ids = before.hostedDataReplicas();
             // A leader of the previous release promotes a replica only under its directory's id.
-            boolean hasOwnIds = hosted.formatLevel() >= FormatLevel.V0_3;
+            // The first replica of a group has no predecessor, and is the initial voter under that
+            // id.
+            boolean hasOwnIds = !bootstrap && hosted.formatLevel() >= FormatLevel.V0_3;
             for (int id : groups) {
                 ids.put(id, hasOwnIds ? before.newReplicaId(platform) : before.directoryId());
             }
@@ -306,6 +321,11 @@ public final class ReplicaChanger {
             if (journal.hasFailed()) {
                 throw new IOException("the journal has failed; restart the node");
             }
+            if (bootstrap) {
+                replicas.forEach(
+                        replica ->
+                                replica.storage.bootstrapIfNew(InitialVoters.soleVoter(changed)));
+            }
             store(changed);
             onDriver(this::startEngines);
         }
@@ -328,8 +348,11 @@ public final class ReplicaChanger {
 
     private final class Removal extends Change {
 
-        Removal(Set<Integer> groups) {
+        private final boolean force;
+
+        Removal(Set<Integer> groups, boolean force) {
             super(groups);
+            this.force = force;
         }
 
         @Override
@@ -341,7 +364,12 @@ public final class ReplicaChanger {
                     groups.stream().map(hosted::find).filter(Objects::nonNull).toList();
             if (groups.isEmpty()
                     || !runners.stream()
-                            .allMatch(each -> each.engine().membership().isSettledObserver())) {
+                            .allMatch(
+                                    each ->
+                                            force
+                                                    || each.engine()
+                                                            .membership()
+                                                            .isSettledObserver())) {
                 finish(false);
                 return;
             }

@@ -1,0 +1,229 @@
+package io.mainstay.kernel.controller;
+
+import io.mainstay.kernel.controller.PlanInput.Hosting;
+import io.mainstay.kernel.controller.PlanInput.Liveness;
+import io.mainstay.kernel.controller.PlanInput.Load;
+import io.mainstay.kernel.placement.DataGroup;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The mutable placement on which the [PlacementPlanner] tries its changes, with running totals for
+/// each node.
+///
+/// Counts are kept per *pool*: the initial groups, which alone hold transactions and consumer
+/// groups, and the added groups of each replication factor. Every pool is spread by itself, so that
+/// new, empty groups cannot stand in for those that hold the data.
+final class ClusterModel {
+    static final int POOLS = 4;
+
+    final List<Host> hosts = new ArrayList<>();
+
+    /// All groups that are adopted and not lost.
+    final List<Group> groups = new ArrayList<>();
+
+    private final Map<Integer, Host> hostsById = new HashMap<>();
+    private final int initialCount;
+
+    ClusterModel(PlanInput input) {
+        initialCount = input.intent().initialCount();
+        Map<String, Integer> zones = new HashMap<>();
+        for (PlanInput.Node node : input.nodes()) {
+            zones.putIfAbsent(node.zone(), zones.size());
+            Host host = new Host(node, zones.getOrDefault(node.zone(), 0));
+            hosts.add(host);
+            hostsById.put(node.id(), host);
+        }
+        for (DataGroup intent : input.intent().byId().values()) {
+            if (intent.isAdopted() && intent.state() != DataGroup.State.LOST) {
+                add(intent, input.loads().getOrDefault(intent.id(), Load.NONE));
+            }
+        }
+    }
+
+    Group add(DataGroup intent, Load load) {
+        Group group =
+                new Group(intent, load, intent.id() <= initialCount ? 0 : 1 + intent.factor() / 2);
+        group.reset();
+        groups.add(group);
+        return group;
+    }
+
+    /// Returns those of the nodes that are still members.
+    List<Host> members(List<Integer> nodes) {
+        List<Host> found = new ArrayList<>(nodes.size());
+        for (Integer node : nodes) {
+            Host host = hostsById.get(node);
+            if (host != null) {
+                found.add(host);
+            }
+        }
+        return found;
+    }
+
+    /// Returns the best node for another replica of the group, or null if none can take one.
+    ///
+    /// @param replaced the replica that the new one replaces, if any
+    @Nullable Host bestTarget(Group group, @Nullable Host replaced) {
+        Comparator<Host> order =
+                Comparator.comparing((Host host) -> !host.wantsReplicas())
+                        .thenComparingInt(host -> group.othersInZone(host.zone, replaced))
+                        .thenComparing(byCount(group.pool));
+        return hosts.stream().filter(host -> host.canTake(group)).min(order).orElse(null);
+    }
+
+    /// Orders nodes from the first to get a replica of the pool to the first to lose one.
+    static Comparator<Host> byCount(int pool) {
+        return Comparator.<Host>comparingInt(host -> host.counts[pool])
+                .thenComparingInt(host -> host.groups.size())
+                .thenComparing(host -> host.node.hosting())
+                .thenComparingInt(Host::id);
+    }
+
+    /// A member with its planned replicas.
+    static final class Host {
+        final PlanInput.Node node;
+        final int zone;
+        final List<Group> groups = new ArrayList<>();
+
+        /// The number of replicas by pool.
+        final int[] counts = new int[POOLS];
+
+        long bytes;
+        long writeBytesPerSecond;
+
+        /// The part of `bytes` that is still to be copied.
+        private long incomingBytes;
+
+        private Host(PlanInput.Node node, int zone) {
+            this.node = node;
+            this.zone = zone;
+        }
+
+        int id() {
+            return node.id();
+        }
+
+        boolean isUp() {
+            return node.liveness() == Liveness.UP;
+        }
+
+        boolean isDownOrDead() {
+            return node.liveness() == Liveness.DOWN || node.liveness() == Liveness.DEAD;
+        }
+
+        boolean wantsReplicas() {
+            return node.hosting() == Hosting.PREFERRED || node.hosting() == Hosting.ALLOWED;
+        }
+
+        boolean canTake(Group group) {
+            return isUp()
+                    && node.hosting() != Hosting.FORBIDDEN
+                    && node.freeBytes() - incomingBytes >= group.load.bytes()
+                    && !group.replicas.contains(this);
+        }
+    }
+
+    /// A group with its planned replicas.
+    final class Group {
+        final DataGroup intent;
+        final Load load;
+        final int pool;
+        final List<Host> replicas = new ArrayList<>();
+        int leader;
+
+        private Group(DataGroup intent, Load load, int pool) {
+            this.intent = intent;
+            this.load = load;
+            this.pool = pool;
+            this.leader = intent.leader();
+        }
+
+        /// Discards the planned changes of the replicas.
+        void reset() {
+            List.copyOf(replicas).forEach(this::remove);
+            members(intent.replicas()).forEach(this::add);
+        }
+
+        void add(Host host) {
+            replicas.add(host);
+            host.groups.add(this);
+            count(host, 1);
+        }
+
+        void remove(Host host) {
+            replicas.remove(host);
+            host.groups.remove(this);
+            count(host, -1);
+        }
+
+        void move(Host from, Host to) {
+            remove(from);
+            add(to);
+        }
+
+        private void count(Host host, int sign) {
+            host.counts[pool] += sign;
+            host.bytes += sign * load.bytes();
+            host.writeBytesPerSecond += sign * load.writeBytesPerSecond();
+            if (isNewOn(host) || intent.catchingUp().contains(host.id())) {
+                host.incomingBytes += sign * load.bytes();
+            }
+        }
+
+        boolean isNewOn(Host host) {
+            return !intent.replicas().contains(host.id());
+        }
+
+        boolean isChanged() {
+            for (Host host : replicas) {
+                if (isNewOn(host)) {
+                    return true;
+                }
+            }
+            return replicas.size() != intent.replicas().size();
+        }
+
+        /// Whether a move that is not a repair may be planned.
+        boolean isHealthy() {
+            for (Host host : replicas) {
+                if (!host.isUp()) {
+                    return false;
+                }
+            }
+            return intent.isActive() && replicas.size() % 2 == 1;
+        }
+
+        /// Whether most of the possible voters are up, without which no move makes progress.
+        boolean hasQuorum() {
+            List<Integer> voters = intent.moving() ? intent.hosts() : intent.replicas();
+            int up = 0;
+            for (Host host : members(voters)) {
+                up += host.isUp() ? 1 : 0;
+            }
+            return up > voters.size() / 2;
+        }
+
+        int othersInZone(int zone, @Nullable Host except) {
+            int count = 0;
+            for (Host host : replicas) {
+                count += host != except && host.zone == zone ? 1 : 0;
+            }
+            return count;
+        }
+
+        /// Whether the replica on `from` may move to a zone without crowding it more than its own.
+        boolean keepsZoneSpread(Host from, int zone) {
+            return othersInZone(zone, from) <= othersInZone(from.zone, from);
+        }
+
+        List<Integer> nodeIds() {
+            return replicas.stream().map(Host::id).sorted().toList();
+        }
+    }
+}

@@ -1,0 +1,23 @@
+package io.mainstay.kernel.controller;
+
+import io.mainstay.kernel.cluster.ClusterMembers;
+import io.mainstay.kernel.placement.GroupState;
+
+import org.jspecify.annotations.Nullable;
+
+/// This node's present knowledge of the cluster, for the [PlacementService]. No method blocks.
+public interface ClusterProbe {
+    /// Whether the cluster's format level allows placing each group by itself.
+    boolean isPlacementEnabled();
+
+    ClusterMembers members();
+
+    /// Whether another node is reachable and runs.
+    boolean isUp(int node);
+
+    /// Returns the space that a node has for new replicas; negative if its disk is low.
+    long freeBytes(int node);
+
+    /// Returns null if nothing is known of the group.
+    @Nullable GroupState group(int id);
+}

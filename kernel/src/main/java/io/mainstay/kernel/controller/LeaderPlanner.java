@@ -1,0 +1,163 @@
+package io.mainstay.kernel.controller;
+
+import io.mainstay.kernel.controller.ClusterModel.Group;
+import io.mainstay.kernel.controller.ClusterModel.Host;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+
+/// Chooses the preferred leaders in a [ClusterModel]. A leader stays unless its node may not lead
+/// the group, or leads too many.
+final class LeaderPlanner {
+    private final ClusterModel model;
+    private final Map<Host, Leads> leads = new HashMap<>();
+
+    /// The groups that one node leads.
+    private static final class Leads {
+        final int[] byPool = new int[ClusterModel.POOLS];
+        int total;
+    }
+
+    /// One transfer in a chain of them.
+    private record Transfer(Group group, Host from) {}
+
+    /// Gives each group a leader among its planned replicas.
+    LeaderPlanner(ClusterModel model) {
+        this.model = model;
+        List<Group> leaderless = new ArrayList<>();
+        for (Group group : model.groups) {
+            List<Host> candidates = candidates(group);
+            Host leader =
+                    candidates.stream()
+                            .filter(host -> host.id() == group.leader)
+                            .findFirst()
+                            .orElse(null);
+            if (leader != null) {
+                assign(group, leader);
+            } else if (!candidates.isEmpty()) {
+                leaderless.add(group);
+            }
+        }
+        leaderless.forEach(
+                group -> assign(group, Collections.min(candidates(group), byLeads(group.pool))));
+    }
+
+    private static List<Host> candidates(Group group) {
+        if (!group.intent.isActive()) {
+            // That node bootstraps the group, so it never changes.
+            return group.replicas.stream().filter(host -> host.id() == group.leader).toList();
+        }
+        List<Host> eligible = new ArrayList<>();
+        for (Host host : group.replicas) {
+            if (mayLead(host)) {
+                if (host.node.pinnedGroups().contains(group.intent.id())) {
+                    return List.of(host);
+                }
+                eligible.add(host);
+            }
+        }
+        return eligible.isEmpty() ? group.replicas : eligible;
+    }
+
+    private static boolean mayLead(Host host) {
+        return !host.node.drained() && !host.isDownOrDead();
+    }
+
+    private Leads leadsOf(Host host) {
+        return leads.computeIfAbsent(host, _ -> new Leads());
+    }
+
+    private Comparator<Host> byLeads(int pool) {
+        return Comparator.<Host>comparingInt(host -> leadsOf(host).byPool[pool])
+                .thenComparingInt(host -> leadsOf(host).total);
+    }
+
+    private void assign(Group group, Host leader) {
+        group.leader = leader.id();
+        count(leader, group.pool, 1);
+    }
+
+    private void count(Host host, int pool, int change) {
+        leadsOf(host).byPool[pool] += change;
+        leadsOf(host).total += change;
+    }
+
+    /// Evens out the leaders of each pool, and then their totals.
+    void evenOut() {
+        boolean changed = true;
+        while (changed) {
+            changed = false;
+            for (int pool = 0; pool < ClusterModel.POOLS; pool++) {
+                changed |= unloadEach(pool);
+            }
+        }
+    }
+
+    private boolean unloadEach(int pool) {
+        List<Host> hosts =
+                model.hosts.stream()
+                        .filter(host -> mayLead(host) && host.counts[pool] > 0)
+                        .sorted(byLeads(pool))
+                        .toList();
+        Set<Host> exhausted = new HashSet<>();
+        boolean changed = false;
+        for (Host from : hosts.reversed()) {
+            changed |= !exhausted.contains(from) && unload(from, pool, exhausted);
+        }
+        return changed;
+    }
+
+    /// Searches breadth-first for a chain of transfers that ends at a node with fewer leaders. The
+    /// nodes in between keep their number.
+    ///
+    /// @param exhausted the nodes from which a search has failed; they are not visited again
+    private boolean unload(Host source, int pool, Set<Host> exhausted) {
+        Map<Host, Transfer> reachedBy = new HashMap<>();
+        Queue<Host> queue = new ArrayDeque<>(List.of(source));
+        for (Host from = queue.poll(); from != null; from = queue.poll()) {
+            for (Group group : from.groups) {
+                if (group.pool != pool || group.leader != from.id()) {
+                    continue;
+                }
+                for (Host to : candidates(group)) {
+                    if (to == source
+                            || exhausted.contains(to)
+                            || reachedBy.putIfAbsent(to, new Transfer(group, from)) != null) {
+                        continue;
+                    }
+                    if (improves(source, to, pool)) {
+                        transferAlong(reachedBy, to);
+                        return true;
+                    }
+                    queue.add(to);
+                }
+            }
+        }
+        exhausted.addAll(reachedBy.keySet());
+        return false;
+    }
+
+    private boolean improves(Host from, Host to, int pool) {
+        int gap = leadsOf(from).byPool[pool] - leadsOf(to).byPool[pool];
+        return gap > 1 || (gap == 1 && leadsOf(from).total - leadsOf(to).total > 1);
+    }
+
+    private void transferAlong(Map<Host, Transfer> reachedBy, Host end) {
+        Host to = end;
+        for (Transfer transfer = reachedBy.get(to);
+                transfer != null;
+                transfer = reachedBy.get(to)) {
+            count(transfer.from, transfer.group.pool, -1);
+            assign(transfer.group, to);
+            to = transfer.from;
+        }
+    }
+}

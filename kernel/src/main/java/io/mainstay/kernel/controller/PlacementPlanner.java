@@ -1,0 +1,302 @@
+package io.mainstay.kernel.controller;
+
+import io.mainstay.kernel.cluster.VoterPlan;
+import io.mainstay.kernel.controller.ClusterModel.Group;
+import io.mainstay.kernel.controller.ClusterModel.Host;
+import io.mainstay.kernel.controller.PlanInput.Hosting;
+import io.mainstay.kernel.controller.PlanInput.Liveness;
+import io.mainstay.kernel.controller.PlanInput.Load;
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.placement.DataGroup;
+import io.mainstay.kernel.placement.DataGroupCommand;
+import io.mainstay.kernel.placement.DataGroups;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Computes the next changes of the intended placement. A pure function of its [PlanInput].
+///
+/// It plans the whole way to the final placement, so that no replica moves twice, and returns as
+/// much of that plan as the limit on concurrent moves allows. In order of priority:
+/// 1. Redirect moves whose target is down.
+/// 2. Repair: give each group its number of replicas, on nodes that are alive and should host them.
+/// 3. Spread over zones, then by count, see [ReplicaBalancer].
+/// 4. Add groups.
+/// 5. When nothing else moves, even out disk use and then load.
+/// 6. Spread the leaders, see [LeaderPlanner].
+final class PlacementPlanner {
+    /// For the default factor, once the cluster has more nodes than replicas.
+    private static final int GROUPS_PER_NODE = 4;
+
+    private static final int ON_DEMAND_GROUPS_PER_NODE = 2;
+    static final int MIN_ON_DEMAND_GROUPS = 4;
+    private static final int MAX_NEW_GROUPS = 64;
+
+    private final PlanInput input;
+    private final ClusterModel model;
+    private final List<DataGroupCommand> commands = new ArrayList<>();
+
+    /// The groups whose planned replicas are part of the result.
+    private final Set<Group> admitted = new HashSet<>();
+
+    /// The number of replicas that each node is building.
+    private final Map<Host, Integer> incoming = new HashMap<>();
+
+    private int lastId;
+
+    private PlacementPlanner(PlanInput input) {
+        this.input = input;
+        this.model = new ClusterModel(input);
+        this.lastId = input.intent().lastId();
+    }
+
+    /// Returns the commands to apply in order; none if there is nothing to do now.
+    static List<DataGroupCommand> plan(PlanInput input) {
+        return new PlacementPlanner(input).plan();
+    }
+
+    private List<DataGroupCommand> plan() {
+        List<Group> repaired = new ArrayList<>();
+        for (Group group : model.groups) {
+            if (repair(group)) {
+                repaired.add(group);
+            }
+        }
+        ReplicaBalancer balancer = new ReplicaBalancer(model);
+        if (input.balance()) {
+            balancer.spreadOverZones();
+            balancer.evenOutCounts();
+        }
+        boolean isComplete = admitMoves(repaired);
+        addGroups(isComplete && input.addGroups());
+        if (input.balance() && admitted.isEmpty() && input.intent().isSettled()) {
+            admitted.addAll(balancer.evenOutUsage());
+        }
+        LeaderPlanner leaders = new LeaderPlanner(model);
+        if (isComplete) {
+            leaders.evenOut();
+        }
+        model.groups.forEach(this::emit);
+        return commands;
+    }
+
+    /// Returns whether the group needs a move that the limit applies to.
+    private boolean repair(Group group) {
+        DataGroup intent = group.intent;
+        if (!intent.isActive()) {
+            if (group.isChanged() || group.replicas.stream().anyMatch(Host::isDownOrDead)) {
+                commands.add(new DataGroupCommand.CancelCreate(intent.id()));
+            }
+        } else if ((intent.moving() || group.replicas.isEmpty())
+                && model.members(intent.hosts()).isEmpty()) {
+            // Hash-routed names cannot go elsewhere, so an initial group stays, unavailable.
+            if (intent.id() > input.intent().initialCount()) {
+                commands.add(new DataGroupCommand.MarkLost(intent.id(), intent.version()));
+            }
+        } else if (intent.moving()) {
+            redirect(group);
+        } else if (group.hasQuorum()) {
+            resize(group);
+            evacuate(group);
+            return group.isChanged();
+        }
+        return false;
+    }
+
+    /// Replaces the wanted replicas that block a move, if possible with those that it would delete.
+    private void redirect(Group group) {
+        List<Host> sources = model.members(group.intent.outgoing());
+        sources.sort(Comparator.comparing(host -> !host.isUp()));
+        group.replicas.stream()
+                .filter(host -> group.intent.catchingUp().contains(host.id()))
+                .filter(host -> host.isDownOrDead() || host.node.hosting() == Hosting.FORBIDDEN)
+                .toList()
+                .forEach(group::remove);
+        while (group.replicas.size() < group.intent.replicas().size() && !sources.isEmpty()) {
+            group.add(sources.removeFirst());
+        }
+        for (Host host : List.copyOf(group.replicas)) {
+            if (host.isDownOrDead() && !sources.isEmpty() && sources.getFirst().isUp()) {
+                group.move(host, sources.removeFirst());
+            } else if (host.node.liveness() == Liveness.DEAD
+                    && !group.isNewOn(host)
+                    && group.hasQuorum()
+                    && model.bestTarget(group, host) instanceof Host target) {
+                group.move(host, target);
+            }
+        }
+        if (group.isChanged()) {
+            if (group.replicas.size() == 2 && group.intent.hosts().size() == 1) {
+                // Two voters are worse than one.
+                model.members(group.intent.catchingUp()).stream()
+                        .filter(group.replicas::contains)
+                        .forEach(group::remove);
+            }
+            admitted.add(group);
+        }
+    }
+
+    private void resize(Group group) {
+        int size = Math.min(group.intent.factor(), input.maxVoters());
+        while (group.replicas.size() > size) {
+            group.remove(
+                    Collections.max(
+                            group.replicas,
+                            Comparator.comparing((Host host) -> host.node.liveness())
+                                    .thenComparing(host -> !host.wantsReplicas())
+                                    .thenComparingInt(host -> group.othersInZone(host.zone, host))
+                                    // Without redundancy, one node for all groups fails less often
+                                    // than two.
+                                    .thenComparing(
+                                            size == 1
+                                                    ? Comparator.comparingInt(Host::id)
+                                                    : ClusterModel.byCount(group.pool))));
+        }
+        grow(group, size);
+    }
+
+    /// Adds replicas up to an odd number: an even one tolerates no more failures.
+    private void grow(Group group, int size) {
+        int before = group.replicas.size();
+        while (group.replicas.size() < size
+                && model.bestTarget(group, null) instanceof Host target) {
+            group.add(target);
+        }
+        if (group.replicas.size() > before && group.replicas.size() % 2 == 0) {
+            group.remove(group.replicas.getLast());
+        }
+    }
+
+    /// Replaces replicas that are down first, and one that is up only in a healthy group.
+    private void evacuate(Group group) {
+        for (Host host : List.copyOf(group.replicas)) {
+            boolean isDead = host.node.liveness() == Liveness.DEAD;
+            boolean isUnwanted =
+                    !host.wantsReplicas()
+                            && (!host.isUp() || group.replicas.stream().allMatch(Host::isUp));
+            if ((isDead || isUnwanted)
+                    && model.bestTarget(group, host) instanceof Host target
+                    && (isDead
+                            || target.wantsReplicas()
+                            || host.node.hosting() == Hosting.FORBIDDEN)) {
+                group.move(host, target);
+            }
+        }
+    }
+
+    /// Admits the planned moves up to the limit, and discards the others.
+    ///
+    /// @return whether all were admitted
+    private boolean admitMoves(List<Group> repaired) {
+        for (Group group : model.groups) {
+            if (group.intent.moving() && group.intent.isActive() && group.hasQuorum()) {
+                model.members(group.intent.catchingUp())
+                        .forEach(host -> incoming.merge(host, 1, Integer::sum));
+            }
+        }
+        repaired.forEach(this::admit);
+        boolean isComplete = true;
+        for (Group group : model.groups) {
+            if (group.isChanged() && !admit(group)) {
+                isComplete &= !group.hasQuorum();
+                group.reset();
+            }
+        }
+        return isComplete;
+    }
+
+    private boolean admit(Group group) {
+        if (admitted.contains(group)) {
+            return true;
+        }
+        if (group.intent.moving() || !group.isChanged() || !group.hasQuorum()) {
+            return false;
+        }
+        List<Host> targets = group.replicas.stream().filter(group::isNewOn).toList();
+        // The second and third node of a cluster copy all groups from the moment they join.
+        boolean isForming = group.intent.replicas().size() == 1 && group.replicas.size() > 1;
+        if (!isForming
+                && targets.stream()
+                        .anyMatch(
+                                host ->
+                                        incoming.getOrDefault(host, 0)
+                                                >= input.maxMovesPerNode())) {
+            return false;
+        }
+        targets.forEach(host -> incoming.merge(host, 1, Integer::sum));
+        return admitted.add(group);
+    }
+
+    /// @param forGrowth whether to add groups of a factor that has some already
+    private void addGroups(boolean forGrowth) {
+        int hosting = (int) model.hosts.stream().filter(Host::wantsReplicas).count();
+        int available =
+                (int)
+                        model.hosts.stream()
+                                .filter(
+                                        host ->
+                                                host.wantsReplicas()
+                                                        && host.isUp()
+                                                        && host.node.freeBytes() >= 0)
+                                .count();
+        for (int factor : List.of(1, DataGroups.MAX_FACTOR, DataGroups.DEFAULT_FACTOR)) {
+            long existing =
+                    input.intent().byId().values().stream()
+                            .filter(
+                                    group ->
+                                            group.factor() == factor
+                                                    && group.state() != DataGroup.State.LOST)
+                            .count();
+            int size = Math.min(factor, Math.min(input.maxVoters(), VoterPlan.voterCount(hosting)));
+            if (existing == 0 || forGrowth) {
+                long missing = Math.min(MAX_NEW_GROUPS, wantedGroups(factor, available) - existing);
+                while (missing > 0 && addGroup(factor, size)) {
+                    missing--;
+                }
+            }
+        }
+    }
+
+    private int wantedGroups(int factor, int nodes) {
+        if (factor == DataGroups.DEFAULT_FACTOR) {
+            return nodes > factor ? GROUPS_PER_NODE * nodes : 0;
+        }
+        return input.intent().requestedFactors().contains(factor)
+                ? Math.max(MIN_ON_DEMAND_GROUPS, ON_DEMAND_GROUPS_PER_NODE * nodes)
+                : 0;
+    }
+
+    private boolean addGroup(int factor, int size) {
+        Group group = model.add(DataGroup.settled(lastId + 1, factor, List.of(), -1), Load.NONE);
+        grow(group, size);
+        if (group.replicas.size() < size || !GroupKind.DATA.has(lastId + 1)) {
+            group.reset();
+            model.groups.removeLast();
+            return false;
+        }
+        lastId++;
+        return admitted.add(group);
+    }
+
+    private void emit(Group group) {
+        DataGroup intent = group.intent;
+        if (!intent.isAdopted()) {
+            commands.add(
+                    new DataGroupCommand.Create(
+                            intent.id(), intent.factor(), group.nodeIds(), group.leader));
+        } else if (admitted.contains(group) || group.leader != intent.leader()) {
+            commands.add(
+                    new DataGroupCommand.Assign(
+                            intent.id(),
+                            intent.version(),
+                            admitted.contains(group) ? group.nodeIds() : intent.replicas(),
+                            group.leader));
+        }
+    }
+}

@@ -1,0 +1,186 @@
+package io.mainstay.kernel.controller;
+
+import io.mainstay.common.Check;
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.group.ReplicaListener;
+import io.mainstay.kernel.placement.DataGroup;
+import io.mainstay.kernel.placement.DataGroupCommand;
+import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.kernel.placement.GroupProvisioner;
+import io.mainstay.platform.Clock;
+import io.mainstay.platform.Threads;
+
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/// Runs this node's part in placing the data groups: the [PlacementController], the
+/// [ReplicaReconciler] and the [MoveExecutor]. It does nothing below format level 5.
+///
+/// Thread-safe. The parts are guarded by this object, and no step blocks.
+public final class PlacementService implements GroupProvisioner, AutoCloseable {
+    /// The max delay between an event and the next step.
+    private static final Duration TICK = Duration.ofMillis(10);
+
+    private static final Duration IDLE_TICK = Duration.ofSeconds(1);
+
+    private final PlacementContext context;
+    private final PlacementConfig config;
+    private final ClusterObserver observer;
+    private final PlacementController controller;
+    private final ReplicaReconciler replicas;
+    private final MoveExecutor moves;
+    private final GroupRequests requests;
+    private volatile Threads.@Nullable Ticker ticker;
+    private boolean isMinFactorStored;
+
+    /// @param intent returns this node's view; call [#wakeUp] when it changes
+    public PlacementService(
+            RaftGroups groups,
+            Supplier<DataGroups> intent,
+            ClusterProbe probe,
+            PlacementConfig config,
+            Clock clock) {
+        this.config = config;
+        this.context = new PlacementContext(groups, intent, probe, clock, this::wakeUp);
+        this.observer = new ClusterObserver(context, config);
+        this.controller = new PlacementController(context, observer, config.autoBalance());
+        this.replicas = new ReplicaReconciler(context);
+        this.moves = new MoveExecutor(context);
+        this.requests = new GroupRequests(context);
+    }
+
+    /// Starts the thread that calls [#tick]. Call it once the domains have started.
+    public void start(Threads threads) {
+        ticker =
+                threads.every(
+                        "mainstay-placement",
+                        TICK,
+                        IDLE_TICK,
+                        () -> {
+                            tick();
+                            return false;
+                        });
+        context.groups.addReplicaListener(new WakeOnLeadership());
+        wakeUp();
+    }
+
+    /// Schedules a tick. Cheap, and callable on any thread.
+    public void wakeUp() {
+        Threads.Ticker running = ticker;
+        if (running != null) {
+            running.wakeUp();
+        }
+    }
+
+    /// Starts or continues every step that is due.
+    public synchronized void tick() {
+        context.runCallbacks();
+        if (!context.probe.isPlacementEnabled()) {
+            return;
+        }
+        storeSettings();
+        observer.observe();
+        requests.tick();
+        replicas.reconcile();
+        moves.reconcile();
+        controller.tick();
+    }
+
+    private void storeSettings() {
+        DataGroups intent = context.intent();
+        if (!Objects.equals(intent.acceptsReplicas().get(context.self), config.acceptsReplicas())) {
+            context.start(
+                    "register",
+                    () ->
+                            context.submit(
+                                    new DataGroupCommand.RegisterNode(
+                                            context.self, config.acceptsReplicas())));
+        }
+        // Only once, or nodes with different settings would overwrite each other forever.
+        isMinFactorStored |= config.minFactor() == 0 || config.minFactor() == intent.minFactor();
+        if (!isMinFactorStored) {
+            context.start(
+                    "store the minimum factor",
+                    () ->
+                            context.submit(new DataGroupCommand.SetMinFactor(config.minFactor()))
+                                    .thenApply(stored -> isMinFactorStored = stored));
+        }
+    }
+
+    @Override
+    public CompletableFuture<Integer> ensureGroups(int requestedFactor) {
+        CompletableFuture<Integer> factor = requests.ensureGroups(requestedFactor);
+        if (!factor.isDone()) {
+            wakeUp();
+        }
+        return factor;
+    }
+
+    /// Whether no group is moving and the planner has nothing to do, as far as this node knows.
+    /// Leadership transfers and the deletion of old replicas may still follow.
+    public synchronized boolean isBalanced() {
+        return !context.probe.isPlacementEnabled() || controller.isBalanced();
+    }
+
+    /// Has the controller balance the replicas once, even if automatic balancing is off.
+    ///
+    /// @return whether the request is stored
+    public CompletableFuture<Boolean> rebalance() {
+        return submit(new DataGroupCommand.SetRebalancing(true));
+    }
+
+    /// Moves a group to these nodes. Automatic balancing may move it again.
+    ///
+    /// @param replicas as many as the group has now
+    /// @return whether the move has begun; false if the group has changed since it was read
+    public CompletableFuture<Boolean> assign(DataGroup group, List<Integer> replicas) {
+        Check.that(
+                Set.copyOf(replicas).size() == group.replicas().size(),
+                "raft group %d needs %d replicas, not %s",
+                group.id(),
+                group.replicas().size(),
+                replicas);
+        int leader = replicas.contains(group.leader()) ? group.leader() : replicas.getLast();
+        return submit(new DataGroupCommand.Assign(group.id(), group.version(), replicas, leader));
+    }
+
+    private CompletableFuture<Boolean> submit(DataGroupCommand command) {
+        return context.probe.isPlacementEnabled()
+                ? context.submit(command)
+                : CompletableFuture.completedFuture(false);
+    }
+
+    @Override
+    public void close() {
+        Threads.Ticker running = ticker;
+        if (running != null) {
+            running.close();
+        }
+        requests.close();
+    }
+
+    private final class WakeOnLeadership implements ReplicaListener, RaftGroup.LeadershipListener {
+        @Override
+        public void onAdded(RaftGroup replica) {
+            replica.addListener(this);
+        }
+
+        @Override
+        public void onRemoved(RaftGroup replica) {}
+
+        @Override
+        public void onLeadershipGained(int term) {
+            wakeUp();
+        }
+
+        @Override
+        public void onLeadershipLost(int term) {}
+    }
+}

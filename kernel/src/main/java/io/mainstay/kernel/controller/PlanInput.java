@@ -1,0 +1,62 @@
+package io.mainstay.kernel.controller;
+
+import io.mainstay.kernel.placement.DataGroups;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Everything that the [PlacementPlanner] knows. Immutable.
+///
+/// @param nodes the members of the cluster, ordered by id
+/// @param loads by group id; a missing group counts as empty and idle
+/// @param maxVoters the most voters that a group may have in a cluster of this size
+/// @param maxMovesPerNode the most replicas that one node builds at a time
+/// @param balance whether replicas may move only to even out zones, counts, disk or load
+/// @param addGroups whether groups may be added because the cluster has grown
+record PlanInput(
+        DataGroups intent,
+        List<Node> nodes,
+        Map<Integer, Load> loads,
+        int maxVoters,
+        int maxMovesPerNode,
+        boolean balance,
+        boolean addGroups) {
+
+    /// @param freeBytes the space for new replicas; negative if the node can take none now
+    /// @param pinnedGroups the groups that the operator wants this node to lead
+    record Node(
+            int id,
+            String zone,
+            Liveness liveness,
+            Hosting hosting,
+            long freeBytes,
+            boolean drained,
+            Set<Integer> pinnedGroups) {}
+
+    /// The size and the write rate of one replica of a group.
+    record Load(long bytes, long writeBytesPerSecond) {
+        static final Load NONE = new Load(0, 0);
+    }
+
+    enum Liveness {
+        UP,
+        /// Unreachable for no longer than a restart takes. Its groups are left alone.
+        SUSPECT,
+        /// Moves to it are cancelled.
+        DOWN,
+        /// Its replicas are rebuilt elsewhere.
+        DEAD
+    }
+
+    /// Whether a node should host replicas, from best to worst.
+    enum Hosting {
+        /// Wins among equally loaded nodes.
+        PREFERRED,
+        ALLOWED,
+        /// Hosts a replica only if no other node can.
+        AVOIDED,
+        /// Gets no replica, and keeps one only until another node can take it.
+        FORBIDDEN
+    }
+}

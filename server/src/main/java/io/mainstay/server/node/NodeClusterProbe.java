@@ -1,0 +1,48 @@
+package io.mainstay.server.node;
+
+import io.mainstay.kernel.cluster.ClusterManager;
+import io.mainstay.kernel.cluster.ClusterMembers;
+import io.mainstay.kernel.controller.ClusterProbe;
+import io.mainstay.kernel.placement.GroupDirectory;
+import io.mainstay.kernel.placement.GroupState;
+import io.mainstay.kernel.placement.HostReport;
+
+import org.jspecify.annotations.Nullable;
+
+/// Describes the cluster to the placement controller, from `meta` and the nodes' reports.
+///
+/// @param watermarkBytes the free space below which a node rejects writes
+record NodeClusterProbe(ClusterManager cluster, GroupDirectory directory, long watermarkBytes)
+        implements ClusterProbe {
+    @Override
+    public boolean isPlacementEnabled() {
+        return directory.isShared();
+    }
+
+    @Override
+    public ClusterMembers members() {
+        return cluster.members();
+    }
+
+    @Override
+    public boolean isUp(int node) {
+        return directory.node(node) != null;
+    }
+
+    /// Offers half of the space above the watermark, which leaves room for the replicas to grow.
+    @Override
+    public long freeBytes(int node) {
+        HostReport report = directory.node(node);
+        if (report == null) {
+            return -1;
+        }
+        return report.freeBytes() < 0
+                ? Long.MAX_VALUE
+                : Math.floorDiv(report.freeBytes() - watermarkBytes, 2);
+    }
+
+    @Override
+    public @Nullable GroupState group(int id) {
+        return directory.group(id);
+    }
+}
