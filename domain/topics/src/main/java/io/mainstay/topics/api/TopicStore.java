@@ -65,10 +65,6 @@ public interface TopicStore {
     /// @return false if that cannot be confirmed now
     CompletableFuture<Boolean> awaitCurrentTopics();
 
-    /// Calls `done`, on any thread, once the partition's local replica has every record that was
-    /// acknowledged before. Also calls it if there is no such replica, or no leader to ask.
-    void catchUp(TopicView topic, int partition, Runnable done);
-
     /// Validates and appends one record batch in Kafka's producer format. One caller's batches for
     /// a partition get their offsets in call order.
     ///
@@ -92,9 +88,6 @@ public interface TopicStore {
     ///
     /// @param done called once; on the calling thread if the requested records are in memory
     void read(ReadRequest read, Consumer<ReadOutcome> done);
-
-    /// Like [#read], but from the local replica, which may lag; see [#localOffsets].
-    void readLocal(ReadRequest read, Consumer<ReadOutcome> done);
 
     /// Like [#read], but at any node, and possibly from a follower. [ReadOutcome.NotLeader] means
     /// that the partition is unavailable now.

@@ -152,11 +152,6 @@ public final class NamespacedTopicStore implements TopicStore {
     }
 
     @Override
-    public void catchUp(TopicView topic, int partition, Runnable done) {
-        cluster.catchUp(topic, partition, done);
-    }
-
-    @Override
     public void append(
             TopicView topic,
             int partition,
@@ -181,11 +176,6 @@ public final class NamespacedTopicStore implements TopicStore {
     @Override
     public void readOrForward(ReadRequest read, long maxWaitMs, Consumer<ReadOutcome> done) {
         cluster.readOrForward(read, maxWaitMs, done);
-    }
-
-    @Override
-    public void readLocal(ReadRequest read, Consumer<ReadOutcome> done) {
-        cluster.readLocal(read, done);
     }
 
     @Override

@@ -301,16 +301,6 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     }
 
     @Override
-    public void catchUp(TopicView topic, int partition, Runnable done) {
-        PartitionRaftGroup group = lookup.localGroup(topic, partition);
-        if (group == null) {
-            done.run();
-        } else {
-            group.group().awaitReadable(done, _ -> done.run());
-        }
-    }
-
-    @Override
     public @Nullable Leadership leadership(TopicView topic, int partition) {
         PartitionRaftGroup group = lookup.localGroup(topic, partition);
         int epoch = group == null ? -1 : group.leaderEpoch();
@@ -343,16 +333,6 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     public void read(ReadRequest read, Consumer<ReadOutcome> done) {
         PartitionRaftGroup group = ledGroupOrReject(read.topic(), read.partition(), done);
         if (group != null) {
-            reader.read(group, read, done);
-        }
-    }
-
-    @Override
-    public void readLocal(ReadRequest read, Consumer<ReadOutcome> done) {
-        PartitionRaftGroup group = lookup.localGroup(read.topic(), read.partition());
-        if (group == null) {
-            done.accept(new ReadOutcome.NoPartition());
-        } else {
             reader.read(group, read, done);
         }
     }
