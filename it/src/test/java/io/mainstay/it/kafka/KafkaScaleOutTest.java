@@ -13,6 +13,7 @@ import io.mainstay.it.cluster.TestCluster;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.TestHttp;
 
+import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -27,6 +28,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ConcurrentTransactionsException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.InvalidReplicaAssignmentException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
@@ -333,6 +335,13 @@ class KafkaScaleOutTest {
             for (int i = 0; i < 4; i++) {
                 old.send(new ProducerRecord<>("factor-1", i, null, "aborted")).get();
             }
+            var partition = new TopicPartition("factor-1", 0);
+            var open = admin.describeTransactions(List.of("twice")).description("twice").get();
+            var notHanging =
+                    new AbortTransactionSpec(
+                            partition, open.producerId(), (short) open.producerEpoch(), 0);
+            assertThatThrownBy(() -> admin.abortTransaction(notHanging).all().get())
+                    .hasCauseInstanceOf(ConcurrentTransactionsException.class);
             next.initTransactions();
             assertThatThrownBy(() -> old.send(new ProducerRecord<>("factor-1", "late")).get())
                     .hasCauseInstanceOf(InvalidProducerEpochException.class);

@@ -1,5 +1,6 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.runtime.ReplicatedService;
 import io.mainstay.topics.api.AppendOutcome;
 import io.mainstay.topics.api.PartitionOffsets;
@@ -14,15 +15,14 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /// Fetches the offsets of partitions from their raft groups, wherever those are hosted. For stats,
-/// it also caches the offsets of all partitions that have no replica on this node. Thread-safe.
+/// it also caches the offsets of all partitions. Thread-safe.
 final class PartitionOffsetFetcher {
     /// Bounds the delay that one unavailable raft group causes for the offsets of the others.
     private static final long TIMEOUT_MS = 4_000;
@@ -36,6 +36,7 @@ final class PartitionOffsetFetcher {
     private final ReplicatedService<PartitionsMachine, AppendOutcome> service;
     private final Supplier<TopicsView> topics;
     private final DelayScheduler delays;
+    private final IntSupplier formatLevel;
     private final Map<Long, PartitionOffsets> cache = new ConcurrentHashMap<>();
     private volatile boolean cacheWasRead;
 
@@ -47,7 +48,9 @@ final class PartitionOffsetFetcher {
     PartitionOffsetFetcher(
             ReplicatedService<PartitionsMachine, AppendOutcome> service,
             Supplier<TopicsView> topics,
-            DelayScheduler delays) {
+            DelayScheduler delays,
+            IntSupplier formatLevel) {
+        this.formatLevel = formatLevel;
         this.service = service;
         this.topics = topics;
         this.delays = delays;
@@ -126,7 +129,11 @@ final class PartitionOffsetFetcher {
                                 });
     }
 
+    /// Returns none below format level 5, where nodes of release 0.2.0 would serve no query.
     private List<Long> withoutLocalState(TopicView topic) {
+        if (formatLevel.getAsInt() < FormatLevel.V0_3) {
+            return List.of();
+        }
         return topic.partitionIds().stream()
                 .filter(id -> localView(topic, TopicView.indexOf(id)) == null)
                 .toList();
@@ -157,9 +164,23 @@ final class PartitionOffsetFetcher {
         }
         cacheWasRead = false;
         idleTicks = 0;
-        Set<Long> remote = new TreeSet<>();
-        topics.get().all().forEach(topic -> remote.addAll(withoutLocalState(topic)));
-        cache.keySet().retainAll(remote);
+        TopicsView view = topics.get();
+        List<Long> remote = new ArrayList<>();
+        for (TopicView topic : view.all()) {
+            remote.addAll(withoutLocalState(topic));
+            cacheLocal(topic);
+        }
+        cache.keySet().removeIf(view::isDeleted);
         refresh = current(remote).thenAccept(cache::putAll);
+    }
+
+    /// Keeps the totals from dropping when a replica leaves this node.
+    private void cacheLocal(TopicView topic) {
+        for (int i = 0; i < topic.partitions(); i++) {
+            PartitionView local = localView(topic, i);
+            if (local != null) {
+                cache.put(local.id(), PartitionReader.offsetsOf(local, -1));
+            }
+        }
     }
 }

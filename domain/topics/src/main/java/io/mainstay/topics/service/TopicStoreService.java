@@ -128,7 +128,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
         this.forwarder =
                 new AppendForwarder(lookup, appender, runtime.leaderCalls(), platform.random());
         DelayScheduler delays = new DelayScheduler(platform.clock(), runtime);
-        this.offsets = new PartitionOffsetFetcher(partitions, topics::view, delays);
+        this.offsets = new PartitionOffsetFetcher(partitions, topics::view, delays, formatLevel);
         this.reconciler = new PartitionReconciler(groups, topics::view);
         this.changes =
                 new TopicChangeService(
