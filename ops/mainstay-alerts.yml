@@ -52,6 +52,27 @@ groups:
         annotations:
           summary: "A cluster node is unreachable from the other nodes"
           description: "'mainstay cluster status' shows the node and the remaining fault tolerance. Start the node. If its disk or machine is lost, run 'mainstay cluster replace NODE'."
+      - alert: MainstayUnderReplicated
+        expr: max by (code) (mainstay_problem{code="under-replicated"}) == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Data groups have fewer in-sync replicas than they should"
+          description: "Start or replace the nodes that are down. 'mainstay cluster status' shows the replicas that are being rebuilt."
+      - alert: MainstayGroupsOffline
+        expr: max by (code) (mainstay_problem{code="groups-offline"}) == 1
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: "Data groups have no quorum: some queues, partitions or transactions are unavailable"
+          description: "Start the nodes that are down. 'mainstay cluster status --groups' shows the nodes of each group."
+      - alert: MainstayDataLost
+        expr: max by (code) (mainstay_problem{code="data-lost"}) == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Queues or partitions were lost with a removed node"
+          description: "'mainstay status' names them. Delete them and create them again."
       - alert: MainstayNodeImpaired
         expr: max by (code) (mainstay_problem{code="node-impaired"}) == 1
         for: 2m

@@ -91,6 +91,8 @@ const PROBLEM_LINKS: Record<string, [text: string, address: string]> = {
   "disk-low": ["Largest queues", linkWithParams({ sort: "bytes", reverse: "true" }, "queues", DEFAULT_VHOST)],
   "node-away": ["All nodes", link("nodes")],
   "node-impaired": ["All nodes", link("nodes")],
+  "under-replicated": ["All nodes", link("nodes")],
+  "groups-offline": ["All nodes", link("nodes")],
   "no-majority": ["All nodes", link("nodes")],
   "memory-low": ["Queues with the most unacked messages", linkWithParams({ sort: "unacked", reverse: "true" }, "queues", DEFAULT_VHOST)],
 };

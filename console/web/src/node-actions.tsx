@@ -26,10 +26,10 @@ export function NodeActions({ node, isLocal, onResult }: Props) {
     return (
       <button
         type="button"
-        aria-label={`Cancel replacement of ${displayName}`}
-        onClick={() => run(api.cancelReplacement(node.node), `The replacement of ${displayName} was cancelled.`)}
+        aria-label={`Keep ${displayName}`}
+        onClick={() => run(api.cancelReplacement(node.node), `${displayName} stays in the cluster.`)}
       >
-        Cancel replacement
+        Keep node
       </button>
     );
   }
@@ -94,8 +94,8 @@ function Remove({ node, isLocal, onResult, close }: Props & { close: () => void 
       disabled={plan === null || objection !== ""}
       close={close}
       run={async (fields) => {
-        await api.removeNode(node.node, fields.get("lose") !== null);
-        onResult(`${plainText(node.name)} was removed from the cluster.`);
+        const { pending } = await api.removeNode(node.node, fields.get("lose") !== null);
+        onResult(`${plainText(node.name)} ${pending ? "will be removed when its replicas have moved" : "was removed from the cluster"}.`);
       }}
     >
       <Steps plan={plan} objection={objection} isLocal={isLocal} />
@@ -159,7 +159,7 @@ export function Rebalance({ onResult }: Pick<Props, "onResult">) {
       </button>
       <button
         type="button"
-        title="Moves a node's replicas of queues, topics and transactions to a node with more capacity."
+        title="Moves replicas of queues, topics and transactions to nodes with more capacity."
         onClick={() => setMoving(true)}
       >
         Move replicas…
@@ -195,7 +195,7 @@ function MoveReplicas({ onResult, close }: Pick<Props, "onResult"> & { close: ()
   const move = replicaMoves?.moves[0];
   return (
     <Dialog
-      title="Move replicas to a node with more capacity"
+      title="Move replicas to nodes with more capacity"
       action="Move"
       disabled={move === undefined}
       close={close}

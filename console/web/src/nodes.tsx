@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
 import { api, type Cluster, type ClusterGroup, type ClusterNode } from "./api";
-import { count, pluralize } from "./format";
+import { bytes, count, pluralize } from "./format";
 import { usePolled } from "./polling";
 import { live, useLive } from "./live";
 import { CancelReplicaMove, NodeActions, Rebalance } from "./node-actions";
@@ -33,11 +33,12 @@ export function Nodes() {
           {cluster.moving && (
             <p class="panel notice moving">
               <Text value={cluster.moving} max={1_000} />{" "}
-              {hasActions && <CancelReplicaMove node={cluster.movingFrom ?? 0} onResult={setStatusText} />}
+              {hasActions && cluster.movingFrom > 0 && <CancelReplicaMove node={cluster.movingFrom} onResult={setStatusText} />}
             </p>
           )}
           <StatusMessage text={statusText} />
           <Members cluster={cluster} localNode={overview?.node ?? ""} onResult={hasActions ? setStatusText : null} />
+          {cluster.moves.length > 0 && <Moves cluster={cluster} />}
           <Groups cluster={cluster} />
         </>
       )}
@@ -60,9 +61,11 @@ function Members({ cluster, localNode, onResult }: MembersProps) {
             <th scope="col">State</th>
             <th scope="col">Safe to stop</th>
             <th scope="col" class="number">Leads</th>
+            <th scope="col" class="number">Replicas</th>
+            <th scope="col" class="number">Size</th>
+            <th scope="col" class="number">Writes</th>
             <th scope="col" class="number">Lag</th>
             <th scope="col">Address</th>
-            <th scope="col">Version</th>
             {onResult !== null && <th scope="col">{""}</th>}
           </tr>
         </thead>
@@ -89,7 +92,8 @@ function Member({ node, isLocal, onResult }: MemberProps) {
     <tr>
       <th scope="row" class="name">
         <Text value={node.name} /> <span class="faint">{isLocal ? "this node" : `node ${node.node}`}</span>
-        {node.leaving ? <span class="tag">being replaced</span> : node.drained && <span class="tag">drained</span>}
+        {node.leaving ? <span class="tag">leaving</span> : node.drained && <span class="tag">drained</span>}
+        {node.excluded && <span class="tag">takes no replicas</span>}
       </th>
       <td>
         <span class={up && node.impairments.length === 0 ? "status ok" : "status bad"}>{[up ? "up" : "down", ...node.impairments].join(", ")}</span>
@@ -98,13 +102,29 @@ function Member({ node, isLocal, onResult }: MemberProps) {
         {up ? <Text value={node.stopSentence} /> : <span class="faint">already down</span>}
       </td>
       <td class="number" data-label="leads">
-        {up ? pluralize(node.leads, "group") : "–"}
+        {up ? count(node.leads) : "–"}
+      </td>
+      <td class="number replicas" data-label="replicas">
+        {count(node.queueVotes)}
+      </td>
+      <td class="number" data-label="size">
+        {size(node.bytes)}
+        {node.freeBytes !== undefined && <div class="faint">{bytes(node.freeBytes)} free</div>}
+      </td>
+      <td class="number" data-label="writes">
+        {size(node.writeBytesPerSecond, "/s")}
       </td>
       <td class={(node.behind ?? 0) > 0 ? "number warn" : "number"} data-label="lag">
         {node.behind === undefined ? "–" : node.behind === 0 ? "none" : pluralize(node.behind, "entry", "entries")}
       </td>
-      <td data-label="address">{node.address ? <Text value={node.address} /> : "–"}</td>
-      <td data-label="version">{node.release ? <Text value={node.release} /> : "–"}</td>
+      <td data-label="address">
+        {node.address ? <Text value={node.address} /> : "–"}
+        {node.release && (
+          <div class="faint">
+            version <Text value={node.release} />
+          </div>
+        )}
+      </td>
       {onResult !== null && (
         <td>
           <NodeActions node={node} isLocal={isLocal} onResult={onResult} />
@@ -114,13 +134,64 @@ function Member({ node, isLocal, onResult }: MemberProps) {
   );
 }
 
-function Groups({ cluster }: { cluster: Cluster }) {
+function size(value: number | undefined, suffix = ""): string {
+  return value === undefined ? "–" : bytes(value) + suffix;
+}
+
+function nodeNames(cluster: Cluster): (node: number) => string {
   const names = new Map(cluster.nodes.map((node) => [node.node, node.name]));
-  const nodeName = (node: number) => names.get(node) || `node ${node}`;
+  return (node) => names.get(node) || `node ${node}`;
+}
+
+function Moves({ cluster }: { cluster: Cluster }) {
+  const nodeName = nodeNames(cluster);
+  return (
+    <section aria-label="Replica moves">
+      <h2>Replica moves</h2>
+      <div class="panel scroll">
+        <table class="stacks moves">
+          <thead>
+            <tr>
+              <th scope="col">Group</th>
+              <th scope="col">From</th>
+              <th scope="col">To</th>
+              <th scope="col">Phase</th>
+              <th scope="col" class="number">Size</th>
+              <th scope="col">Copied</th>
+            </tr>
+          </thead>
+          <tbody>
+            {cluster.moves.map((move) => (
+              <tr key={move.group}>
+                <th scope="row">data {move.group}</th>
+                <td data-label="from">
+                  <Text value={move.from.map(nodeName).join(", ") || "–"} />
+                </td>
+                <td data-label="to">
+                  <Text value={move.to.map(nodeName).join(", ") || "–"} />
+                </td>
+                <td data-label="phase">{move.phase}</td>
+                <td class="number" data-label="size">
+                  {bytes(move.bytes)}
+                </td>
+                <td data-label="copied">
+                  <progress max={100} value={move.percent} aria-label={`Copied part of data group ${move.group}`} /> {move.percent} %
+                </td>
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
+    </section>
+  );
+}
+
+function Groups({ cluster }: { cluster: Cluster }) {
+  const nodeName = nodeNames(cluster);
   return (
     <section aria-label="Raft groups">
       <h2>
-        Raft groups<small>leaders and replica lag</small>
+        Raft groups<small>{cluster.underReplicated > 0 ? `${count(cluster.underReplicated)} under-replicated` : "all replicas are in sync"}</small>
       </h2>
       <div class="panel scroll">
         <table class="stacks groups">
@@ -129,6 +200,9 @@ function Groups({ cluster }: { cluster: Cluster }) {
               <th scope="col">Group</th>
               <th scope="col">Leader</th>
               <th scope="col">Voters</th>
+              <th scope="col" class="number">Factor</th>
+              <th scope="col" class="number">Size</th>
+              <th scope="col" class="number">Writes</th>
               <th scope="col" class="number">Entries</th>
               <th scope="col">Lag</th>
             </tr>
@@ -142,6 +216,16 @@ function Groups({ cluster }: { cluster: Cluster }) {
                 </td>
                 <td data-label="voters">
                   <Text value={group.voters.map(nodeName).join(", ")} />
+                  {group.underReplicated && <span class="warn"> (only {group.inSync.length} in sync)</span>}
+                </td>
+                <td class="number" data-label="factor">
+                  {group.factor ?? "–"}
+                </td>
+                <td class="number" data-label="size">
+                  {size(group.bytes)}
+                </td>
+                <td class="number" data-label="writes">
+                  {size(group.writeBytesPerSecond, "/s")}
                 </td>
                 <td class="number" data-label="entries">
                   {count(group.endOffset)}

@@ -51,13 +51,13 @@ export const nodeApi = {
   replacement: (node: number) => call<Replacement>("GET", `cluster/nodes/${node}/replacement`),
   replaceNode: (node: number, losingData: boolean) =>
     call<unknown>("PUT", `cluster/nodes/${node}/replaced?lose-data=${losingData}`),
-  removal: (node: number) => call<Plan>("GET", `cluster/nodes/${node}/removal`),
+  removal: (node: number) => call<Plan>("GET", `cluster/nodes/${node}/removal?evacuate=true`),
   removeNode: (node: number, losingData: boolean) =>
-    call<unknown>("DELETE", `cluster/nodes/${node}?lose-data=${losingData}`),
+    call<schema.RemovedNode>("DELETE", `cluster/nodes/${node}?lose-data=${losingData}&evacuate=true`),
   /** Measures the load for `seconds` before it plans the transfers. */
   rebalance: (seconds: number, dryRun: boolean) => call<Rebalance>("POST", "cluster/rebalance", { seconds, dryRun }),
   replicaMoves: () => call<ReplicaMoves>("GET", "cluster/copies"),
-  moveReplicas: (from: number, to: number) => call<unknown>("POST", "cluster/copies", { from: `${from}`, to: `${to}` }),
+  moveReplicas: (from: number, to: number) => call<unknown>("POST", "cluster/copies", { from: `${from || ""}`, to: `${to || ""}` }),
   cancelReplicaMove: (node: number) => call<unknown>("PUT", `cluster/nodes/${node}/copies`),
   cancelReplacement: (node: number) => call<unknown>("DELETE", `cluster/nodes/${node}/replaced`),
   session: () => call<Session>("GET", "session"),

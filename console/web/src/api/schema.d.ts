@@ -587,19 +587,54 @@ export interface Cluster {
    */
   zones: string;
   /**
-   * Progress of a replica move that an operator started, with advice if it stalls; empty if no move is in progress.
+   * A summary of the replica moves, with advice if they stall; empty if no move is in progress.
    */
   moving: string;
   /**
-   * The source node of the replica move; 0 if there is none.
+   * The source node of a move that an operator started; 0 if there is none.
    */
   movingFrom: number;
   /**
    * The format level that the nodes write. See `mainstay cluster finalize`.
    */
   format: number;
+  /**
+   * Whether no replica or leader of a data group is left to move.
+   */
+  balanced: boolean;
+  /**
+   * Number of under-replicated raft groups.
+   */
+  underReplicated: number;
+  moves: GroupMove[];
   nodes: ClusterNode[];
   groups: ClusterGroup[];
+}
+/**
+ * A change of the nodes that host a data group.
+ */
+export interface GroupMove {
+  group: string;
+  /**
+   * The nodes that give up their replica.
+   */
+  from: number[];
+  /**
+   * The nodes whose new replica is not a voter yet.
+   */
+  to: number[];
+  /**
+   * The new replica copies the data and becomes a voter. Then the old one stops voting and is deleted.
+   */
+  phase: "copying" | "promoting" | "demoting" | "deleting";
+  /**
+   * The size of one replica.
+   */
+  bytes: number;
+  /**
+   * An estimate of how much the slowest new replica has copied.
+   */
+  percent: number;
 }
 /**
  * A node of the cluster. The fields from `address` on are absent if it has no membership record.
@@ -624,6 +659,26 @@ export interface ClusterNode {
    * Number of data groups in which the node is a voter.
    */
   queueVotes: number;
+  /**
+   * Size of the live messages and snapshots of the node's replicas. Absent while the node is down, and for other nodes below format level 5; so are the next two fields.
+   */
+  bytes?: number;
+  /**
+   * Write rate of the node's replicas, averaged over about ten seconds.
+   */
+  writeBytesPerSecond?: number;
+  /**
+   * Bytes that new replicas received before they became voters, since the node started.
+   */
+  copiedBytes?: number;
+  /**
+   * Free disk space. Absent if unknown.
+   */
+  freeBytes?: number;
+  /**
+   * The machine's load average as a percentage of its CPU count. Absent while the node is down.
+   */
+  busyPercent?: number;
   /**
    * Number of entries that the node has not applied yet, summed over all raft groups. Absent while the node is down.
    */
@@ -655,9 +710,13 @@ export interface ClusterNode {
    */
   drained?: boolean;
   /**
-   * Whether the node is being replaced.
+   * Whether the node is being replaced or removed.
    */
   leaving?: boolean;
+  /**
+   * Whether the node takes no data replicas because an operator moved them off it.
+   */
+  excluded?: boolean;
   zone?: string;
   release?: string;
 }
@@ -678,6 +737,26 @@ export interface ClusterGroup {
   behind: {
     [k: string]: number;
   };
+  /**
+   * The voters that are up and have caught up.
+   */
+  inSync: number[];
+  /**
+   * Whether fewer voters are in sync than the group should have in this cluster.
+   */
+  underReplicated: boolean;
+  /**
+   * The replication factor of a data group, from format level 5.
+   */
+  factor?: number;
+  /**
+   * The size of one replica. Absent if unknown.
+   */
+  bytes?: number;
+  /**
+   * The write rate, averaged over about ten seconds. Absent if unknown.
+   */
+  writeBytesPerSecond?: number;
 }
 /**
  * Whether a node can be stopped now without an outage.
@@ -736,11 +815,15 @@ export interface Removal {
   steps: string[];
 }
 /**
- * A node that was removed.
+ * A node that was removed, or is about to be.
  */
 export interface RemovedNode {
   node: number;
   name: string;
+  /**
+   * Whether the node is still a member and must keep running until its replicas have moved.
+   */
+  pending: boolean;
 }
 /**
  * The plan for replacing a node.
@@ -812,7 +895,7 @@ export interface CopiesPlan {
   nodes: NodeCapacity[];
 }
 /**
- * A move of data replicas between two nodes.
+ * A move of data replicas between two nodes. The node number 0 stands for the nodes that the cluster chooses.
  */
 export interface ReplicaMove {
   from: number;

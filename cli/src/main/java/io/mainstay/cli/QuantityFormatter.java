@@ -13,7 +13,7 @@ public final class QuantityFormatter {
     private QuantityFormatter() {}
 
     /// Formats `130194648` as `124 MiB`.
-    static String bytes(long bytes) {
+    public static String bytes(long bytes) {
         double value = bytes;
         int unit = 0;
         while (value >= 1024 && unit < UNITS.length - 1) {

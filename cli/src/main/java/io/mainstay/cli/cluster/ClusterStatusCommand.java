@@ -4,6 +4,7 @@ import io.mainstay.cli.AdminClient;
 import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
+import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -19,14 +20,15 @@ import java.util.stream.Collectors;
 @Command(
         name = "status",
         description =
-                "Shows the nodes of the cluster with their state and replication lag, how many failures it tolerates, and which nodes can be stopped safely. Works on any node.",
+                "Shows the nodes of the cluster with their state, replicas, size and load, the replicas that are moving, how many failures the cluster tolerates, and which nodes can be stopped safely. Works on any node.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay cluster status", "  mainstay cluster status --groups -o json"})
 final class ClusterStatusCommand extends AdminCommand {
 
     @Option(
             names = "--groups",
-            description = "Also shows the raft groups with their leader, voters and replica lag.")
+            description =
+                    "Also shows the raft groups with their leader, voters, size and replica lag.")
     private boolean groups;
 
     @Override
@@ -40,9 +42,20 @@ final class ClusterStatusCommand extends AdminCommand {
                     out().println(TextTable.printableMessage(message));
                 }
             }
+            if (CliJson.member(response, "underReplicated") instanceof Number count
+                    && count.intValue() > 0) {
+                out().println(
+                                "Under-replicated: "
+                                        + QuantityFormatter.plural(count.intValue(), "raft group")
+                                        + ".");
+            }
             out().println();
         }
         show(response, () -> nodeTable(response));
+        if (!CliJson.list(response, "moves").isEmpty() && !isJsonOutput() && !isQuiet()) {
+            out().println();
+            moveTable(response).print(out());
+        }
         if (groups && !isJsonOutput() && !isQuiet()) {
             out().println();
             groupTable(response).print(out());
@@ -53,7 +66,18 @@ final class ClusterStatusCommand extends AdminCommand {
     private static TextTable nodeTable(@Nullable Object response) {
         TextTable table =
                 new TextTable(
-                        "node", "name", "state", "may stop", "leads", "lag", "address", "release");
+                        "node",
+                        "name",
+                        "state",
+                        "may stop",
+                        "leads",
+                        "replicas",
+                        "size",
+                        "writes/s",
+                        "free disk",
+                        "lag",
+                        "address",
+                        "release");
         for (Object node : CliJson.list(response, "nodes")) {
             table.row(
                     CliJson.member(node, "node"),
@@ -61,6 +85,10 @@ final class ClusterStatusCommand extends AdminCommand {
                     state(node),
                     Boolean.TRUE.equals(CliJson.member(node, "mayStop")) ? "yes" : "no",
                     CliJson.member(node, "leads"),
+                    CliJson.member(node, "queueVotes"),
+                    size(node, "bytes"),
+                    size(node, "writeBytesPerSecond"),
+                    size(node, "freeBytes"),
                     CliJson.member(node, "behind"),
                     CliJson.member(node, "address"),
                     CliJson.member(node, "release"));
@@ -74,27 +102,68 @@ final class ClusterStatusCommand extends AdminCommand {
                 (reported.equals("away") ? "down" : reported)
                         + CliJson.list(node, "impairments").stream()
                                 .map(each -> ", " + TextTable.text(each))
-                                .collect(Collectors.joining());
+                                .collect(Collectors.joining())
+                        + (Boolean.TRUE.equals(CliJson.member(node, "excluded"))
+                                ? ", takes no replicas"
+                                : "");
         return Boolean.TRUE.equals(CliJson.member(node, "leaving"))
-                ? state + ", being replaced"
+                ? state + ", leaving"
                 : Boolean.TRUE.equals(CliJson.member(node, "drained"))
                         ? state.replaceFirst("^\\w+", "drained")
                         : state;
     }
 
     private static TextTable groupTable(@Nullable Object response) {
-        TextTable table = new TextTable("group", "leader", "voters", "entries", "lag");
+        TextTable table =
+                new TextTable(
+                        "group", "leader", "voters", "factor", "in sync", "size", "entries", "lag");
         for (Object group : CliJson.list(response, "groups")) {
             table.row(
                     CliJson.member(group, "name"),
                     NodeDisplayName.inCluster(response, CliJson.member(group, "leader")),
-                    CliJson.list(group, "voters").stream()
-                            .map(voter -> NodeDisplayName.inCluster(response, voter))
-                            .collect(Collectors.joining(", ")),
+                    names(response, group, "voters"),
+                    CliJson.member(group, "factor"),
+                    inSync(group),
+                    size(group, "bytes"),
                     CliJson.member(group, "endOffset"),
                     formatLag(response, CliJson.member(group, "behind")));
         }
         return table;
+    }
+
+    private static TextTable moveTable(@Nullable Object response) {
+        TextTable table = new TextTable("moving group", "from", "to", "phase", "size", "copied");
+        for (Object move : CliJson.list(response, "moves")) {
+            table.row(
+                    CliJson.member(move, "group"),
+                    names(response, move, "from"),
+                    names(response, move, "to"),
+                    CliJson.member(move, "phase"),
+                    size(move, "bytes"),
+                    CliJson.member(move, "percent") + " %");
+        }
+        return table;
+    }
+
+    private static String inSync(@Nullable Object group) {
+        return CliJson.member(group, "inSync") instanceof List<?> nodes
+                ? nodes.size()
+                        + (Boolean.TRUE.equals(CliJson.member(group, "underReplicated"))
+                                ? ", too few"
+                                : "")
+                : "";
+    }
+
+    private static String names(@Nullable Object response, @Nullable Object owner, String field) {
+        return CliJson.list(owner, field).stream()
+                .map(node -> NodeDisplayName.inCluster(response, node))
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String size(@Nullable Object owner, String field) {
+        return CliJson.member(owner, field) instanceof Number bytes
+                ? QuantityFormatter.bytes(bytes.longValue())
+                : "";
     }
 
     /// Formats replication lag: `n2: 17` for a node that is 17 entries behind.

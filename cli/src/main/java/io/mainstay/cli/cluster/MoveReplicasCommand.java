@@ -24,15 +24,15 @@ import java.util.concurrent.TimeUnit;
         name = "move-replicas",
         aliases = "move-copies",
         description = {
-            "Moves the replicas of queues, topics and transactions off a node with a fuller disk or a higher load. For clusters of more than three nodes. The source keeps its replicas until the target has caught up, and stays in the cluster.",
-            "Without node names, the cluster chooses by free disk space and load. Shows the progress. The move continues if this command is interrupted."
+            "Moves all replicas of queues, topics and transactions off a node, which stays in the cluster and gets none until --undo. Each replica is kept until its successor has caught up. For clusters of more than three nodes.",
+            "Without a node, evens out the placement, which is needed only if cluster.auto-balance is false. Shows the progress. The move continues if this command is interrupted."
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  mainstay cluster move-replicas --dry-run           shows the planned moves and the reasons",
+            "  mainstay cluster move-replicas --dry-run           shows whether replicas would move",
             "  mainstay cluster move-replicas",
             "  mainstay cluster move-replicas node-1 --to node-4",
-            "  mainstay cluster move-replicas node-1 --undo       cancels the move"
+            "  mainstay cluster move-replicas node-1 --undo       lets node-1 host replicas again"
         })
 final class MoveReplicasCommand extends AdminCommand {
 
@@ -46,13 +46,18 @@ final class MoveReplicasCommand extends AdminCommand {
     @Parameters(paramLabel = "NODE", arity = "0..1", description = "Name or id of the source node.")
     private String node = "";
 
-    @Option(names = "--to", paramLabel = "NODE", description = "Name or id of the target node.")
+    @Option(
+            names = "--to",
+            paramLabel = "NODE",
+            description = "Name or id of the preferred target node.")
     private String to = "";
 
     @Option(names = "--dry-run", description = "Shows the plan and changes nothing.")
     private boolean dryRun;
 
-    @Option(names = "--undo", description = "Cancels the move if it has not completed.")
+    @Option(
+            names = "--undo",
+            description = "Cancels the move, and lets the node host replicas again.")
     private boolean undo;
 
     @Option(
@@ -129,9 +134,17 @@ final class MoveReplicasCommand extends AdminCommand {
 
     private static Map<String, Object> moveRequest(@Nullable Object move) {
         Map<String, Object> request = new LinkedHashMap<>();
-        request.put("from", String.valueOf(CliJson.member(move, "from")));
-        request.put("to", String.valueOf(CliJson.member(move, "to")));
+        for (String end : List.of("from", "to")) {
+            if (!isAnyNode(move, end)) {
+                request.put(end, String.valueOf(CliJson.member(move, end)));
+            }
+        }
         return request;
+    }
+
+    /// Whether the cluster chooses the nodes at this end of the move.
+    private static boolean isAnyNode(@Nullable Object move, String end) {
+        return Integer.valueOf(0).equals(CliJson.member(move, end));
     }
 
     private boolean printsProgress() {
@@ -171,7 +184,8 @@ final class MoveReplicasCommand extends AdminCommand {
         return table;
     }
 
-    /// Waits until the target node has the replicas and the source node has none.
+    /// Waits until the target node has the replicas and the source node has none, or until
+    /// the cluster is balanced if there is no source.
     private void awaitMove(AdminClient client, @Nullable Object move) {
         String previousState = "";
         int failedPolls = 0;
@@ -188,14 +202,21 @@ final class MoveReplicasCommand extends AdminCommand {
             }
             Object from = CliJson.member(move, "from");
             boolean sourceReleased = Boolean.FALSE.equals(hasReplicas(cluster, from));
-            if (sourceReleased
-                    && Boolean.TRUE.equals(hasReplicas(cluster, CliJson.member(move, "to")))) {
+            boolean targetReady =
+                    isAnyNode(move, "to")
+                            || Boolean.TRUE.equals(
+                                    hasReplicas(cluster, CliJson.member(move, "to")));
+            if (sourceReleased && targetReady
+                    || (sourceReleased || isAnyNode(move, "from"))
+                            && Boolean.TRUE.equals(CliJson.member(cluster, "balanced"))) {
                 return;
             }
             // A lagging node may not know about the move yet.
             pollsWithoutMove =
                     cluster == null
                                     || sourceReleased
+                                    || isAnyNode(move, "from")
+                                    || Boolean.TRUE.equals(nodeField(cluster, from, "excluded"))
                                     || Objects.equals(CliJson.member(cluster, "movingFrom"), from)
                             ? 0
                             : pollsWithoutMove + 1;
@@ -226,10 +247,15 @@ final class MoveReplicasCommand extends AdminCommand {
 
     /// Returns whether a node hosts data replicas; null if unknown.
     private static @Nullable Object hasReplicas(@Nullable Object cluster, @Nullable Object nodeId) {
+        return nodeField(cluster, nodeId, "copies");
+    }
+
+    private static @Nullable Object nodeField(
+            @Nullable Object cluster, @Nullable Object nodeId, String field) {
         return CliJson.list(cluster, "nodes").stream()
                 .filter(each -> Objects.equals(CliJson.member(each, "node"), nodeId))
                 .findFirst()
-                .map(each -> CliJson.member(each, "copies"))
+                .map(each -> CliJson.member(each, field))
                 .orElse(null);
     }
 }

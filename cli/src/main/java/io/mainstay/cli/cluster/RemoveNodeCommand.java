@@ -15,13 +15,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /// `mainstay cluster remove`
 @Command(
         name = "remove",
         description = {
-            "Permanently removes a node from the cluster, whether it is up or down. Its process exits and cannot restart with the same data directory.",
+            "Permanently removes a node from the cluster, whether it is up or down. A running node first hands its replicas to the other nodes. Its process then exits and cannot restart with the same data directory.",
             "The machine can rejoin as a new node, with a new invitation and --discard."
         },
         footerHeading = "%nExamples:%n",
@@ -46,13 +48,21 @@ final class RemoveNodeCommand extends AdminCommand {
                     "Proceeds even if queues, topics or transactions have no replica on another node.")
     private boolean loseData;
 
+    @Option(
+            names = "--now",
+            description = "Removes a running node without moving its replicas first.")
+    private boolean now;
+
+    @Option(names = "--no-wait", description = "Starts the removal and returns without waiting.")
+    private boolean noWait;
+
     @Option(names = "--yes", description = "Skips the confirmation prompt.")
     private boolean yes;
 
     @Override
     protected int run(AdminClient client) {
         String path = "/cluster/nodes/" + AdminClient.encodeSegment(node);
-        Object plan = client.get(path + "/removal");
+        Object plan = client.get(path + "/removal?evacuate=" + !now);
         String problem = TextTable.printableMessage(CliJson.member(plan, "objection"));
         if (!problem.isEmpty()) {
             throw new CliException(ExitCode.CONFLICT, problem);
@@ -73,8 +83,27 @@ final class RemoveNodeCommand extends AdminCommand {
         confirm(
                 yes,
                 "Permanently remove node " + NodeDisplayName.of(plan, node) + " from the cluster?");
-        Object response = client.delete(path + "?lose-data=" + loseData);
-        awaitVoterRemoval(client, CliJson.member(response, "node"));
+        Object response = client.delete(path + "?lose-data=" + loseData + "&evacuate=" + !now);
+        if (noWait) {
+            printResult(
+                    response,
+                    "the removal continues in the background: see 'mainstay cluster status'");
+            return ExitCode.OK;
+        }
+        if (Boolean.TRUE.equals(CliJson.member(response, "pending"))) {
+            new NodeDeparture("removal", node, isJsonOutput() || isQuiet() ? null : out())
+                    .await(client, CliJson.member(response, "node"));
+            response =
+                    Map.of(
+                            "node",
+                            Objects.requireNonNull(CliJson.member(response, "node")),
+                            "name",
+                            TextTable.text(CliJson.member(response, "name")),
+                            "pending",
+                            false);
+        } else {
+            awaitVoterRemoval(client, CliJson.member(response, "node"));
+        }
         printResult(
                 response,
                 "node " + NodeDisplayName.of(plan, node) + " was removed from the cluster");

@@ -5,7 +5,6 @@ import io.mainstay.cli.AdminCommand;
 import io.mainstay.cli.CliException;
 import io.mainstay.cli.CliJson;
 import io.mainstay.cli.ExitCode;
-import io.mainstay.cli.QuantityFormatter;
 import io.mainstay.cli.TextTable;
 
 import org.jspecify.annotations.Nullable;
@@ -15,15 +14,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /// `mainstay cluster replace`
 @Command(
         name = "replace",
         description = {
-            "Replaces a failed or retiring node with a new machine, or with a member that has no queue replicas yet. The old node keeps its replicas until the new one has caught up, and is then removed.",
+            "Replaces a failed or retiring node with a new machine, or with the other members if there are enough. The old node keeps its replicas until the new ones have caught up, and is then removed.",
             "Shows the progress. The replacement continues if this command is interrupted; run it again to follow it."
         },
         footerHeading = "%nExamples:%n",
@@ -34,10 +30,6 @@ import java.util.concurrent.TimeUnit;
         })
 final class ReplaceNodeCommand extends AdminCommand {
 
-    private static final long POLL_INTERVAL_MS = 1_000;
-
-    private static final int MAX_POLLS_NOT_LEAVING = 5;
-
     @Parameters(paramLabel = "NODE", description = "Name or id of the node.")
     private String node = "";
 
@@ -46,12 +38,14 @@ final class ReplaceNodeCommand extends AdminCommand {
 
     @Option(
             names = "--undo",
-            description = "Cancels the replacement if the node has not been removed yet.")
+            description =
+                    "Cancels the replacement, or a pending removal, if the node has not been removed yet.")
     private boolean undo;
 
     @Option(
             names = "--lose-data",
-            description = "Proceeds even if queues have no replica on another node. They are lost.")
+            description =
+                    "Proceeds even if queues or partitions have no replica on another node. They are lost.")
     private boolean loseData;
 
     @Option(
@@ -113,7 +107,8 @@ final class ReplaceNodeCommand extends AdminCommand {
         client.put(path + "/replaced?lose-data=" + loseData, null);
         printJoinCommand(invitation);
         if (!noWait) {
-            awaitRemoval(client, CliJson.member(plan, "node"));
+            new NodeDeparture("replacement", node, printsProgress() ? out() : null)
+                    .await(client, CliJson.member(plan, "node"));
         }
         printResult(
                 invitation == null ? plan : invitation,
@@ -142,55 +137,5 @@ final class ReplaceNodeCommand extends AdminCommand {
         out().println(InviteNodeCommand.joinCommand(invitation));
         out().println();
         out().flush();
-    }
-
-    /// Waits until the node is no longer a cluster member.
-    private void awaitRemoval(AdminClient client, @Nullable Object nodeId) {
-        String previousState = "";
-        int pollsNotLeaving = 0;
-        while (true) {
-            Object cluster = client.get("/cluster");
-            Optional<?> member =
-                    CliJson.list(cluster, "nodes").stream()
-                            .filter(each -> Objects.equals(CliJson.member(each, "node"), nodeId))
-                            .findFirst();
-            if (member.isEmpty()) {
-                return;
-            }
-            // A lagging node may not know about the replacement yet.
-            pollsNotLeaving =
-                    Boolean.FALSE.equals(CliJson.member(member.get(), "leaving"))
-                            ? pollsNotLeaving + 1
-                            : 0;
-            if (pollsNotLeaving > MAX_POLLS_NOT_LEAVING) {
-                throw new CliException(
-                        ExitCode.CONFLICT,
-                        "the replacement was cancelled: node %s stays in the cluster"
-                                .formatted(TextTable.text(node)));
-            }
-            long votes =
-                    CliJson.list(cluster, "groups").stream()
-                            .filter(group -> CliJson.list(group, "voters").contains(nodeId))
-                            .count();
-            String state =
-                    votes == 0
-                            ? "The old node is no longer a voter in any raft group."
-                            : "The old node is still a voter in "
-                                    + QuantityFormatter.plural(votes, "raft group")
-                                    + ".";
-            if (printsProgress() && !state.equals(previousState)) {
-                out().println(state);
-                out().flush();
-            }
-            previousState = state;
-            try {
-                TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new CliException(
-                        ExitCode.INTERRUPTED,
-                        "interrupted; the replacement continues in the background");
-            }
-        }
     }
 }

@@ -70,9 +70,12 @@ final class ClusterModel {
     ///
     /// @param replaced the replica that the new one replaces, if any
     @Nullable Host bestTarget(Group group, @Nullable Host replaced) {
+        boolean isRequested = replaced != null && replaced.node.hosting() == Hosting.AVOIDED;
         Comparator<Host> order =
                 Comparator.comparing((Host host) -> !host.wantsReplicas())
                         .thenComparingInt(host -> group.othersInZone(host.zone, replaced))
+                        .thenComparing(
+                                host -> isRequested && host.node.hosting() != Hosting.PREFERRED)
                         .thenComparing(byCount(group.pool));
         return hosts.stream().filter(host -> host.canTake(group)).min(order).orElse(null);
     }

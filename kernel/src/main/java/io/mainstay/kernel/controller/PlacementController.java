@@ -44,9 +44,14 @@ final class PlacementController {
 
     /// See [PlacementService#isBalanced].
     boolean isBalanced() {
+        return isIdle(isBalancing());
+    }
+
+    /// @param balance whether moves that only even out the nodes count
+    boolean isIdle(boolean balance) {
         return context.intent().isSettled()
                 && observer.areAllRegistered()
-                && PlacementPlanner.plan(observer.input(isBalancing(), true)).isEmpty();
+                && PlacementPlanner.plan(observer.input(balance, true)).isEmpty();
     }
 
     private CompletableFuture<Boolean> plan() {

@@ -129,6 +129,11 @@ public final class PlacementService implements GroupProvisioner, AutoCloseable {
         return !context.probe.isPlacementEnabled() || controller.isBalanced();
     }
 
+    /// Like [#isBalanced], as if automatic balancing were on.
+    public synchronized boolean isEven() {
+        return !context.probe.isPlacementEnabled() || controller.isIdle(true);
+    }
+
     /// Has the controller balance the replicas once, even if automatic balancing is off.
     ///
     /// @return whether the request is stored

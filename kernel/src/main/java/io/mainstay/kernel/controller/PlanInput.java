@@ -51,7 +51,7 @@ record PlanInput(
 
     /// Whether a node should host replicas, from best to worst.
     enum Hosting {
-        /// Wins among equally loaded nodes.
+        /// Gets the replicas of an avoided node, and otherwise wins among equally loaded nodes.
         PREFERRED,
         ALLOWED,
         /// Hosts a replica only if no other node can.

@@ -72,6 +72,9 @@ final class ReplicaReconciler {
             return CompletableFuture.completedFuture(false);
         }
         reported.put(group.id(), group.version());
+        LOG.info(
+                "The new replica of raft group {} has caught up and can become a voter",
+                group.id());
         return context.submit(new DataGroupCommand.CaughtUp(group.id(), group.version(), self));
     }
 

@@ -2,9 +2,7 @@ package io.mainstay.server.controller;
 
 import io.mainstay.cli.VersionCommand;
 import io.mainstay.head.base.ClusterAdmin;
-import io.mainstay.head.base.status.ClusterGroupJson;
 import io.mainstay.head.base.status.ClusterJson;
-import io.mainstay.head.base.status.ClusterNodeJson;
 import io.mainstay.head.base.status.DrainedJson;
 import io.mainstay.head.base.status.InvitationJson;
 import io.mainstay.head.base.status.MayStopJson;
@@ -17,28 +15,24 @@ import io.mainstay.head.base.status.ReplicaPlanJson;
 import io.mainstay.head.base.status.UpgradeJson;
 import io.mainstay.kernel.cluster.AdvertisedPeerAddress;
 import io.mainstay.kernel.cluster.ClusterManager;
-import io.mainstay.kernel.cluster.ClusterMember;
-import io.mainstay.kernel.cluster.Impairment;
 import io.mainstay.kernel.cluster.MetaBootstrap;
 import io.mainstay.kernel.cluster.Placement;
 import io.mainstay.kernel.cluster.PlacementMachine;
-import io.mainstay.kernel.cluster.VoterPlan;
+import io.mainstay.kernel.controller.PlacementService;
 import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.server.health.ClusterStatusCollector;
 import io.mainstay.server.health.ClusterStatusSnapshot;
-import io.mainstay.server.health.RaftGroupReport;
+import io.mainstay.server.health.GroupContents;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.IntFunction;
 
 /// Implements the cluster operations of the admin API. Status and planning calls query all nodes.
 public final class ClusterAdminService implements ClusterAdmin {
@@ -49,15 +43,15 @@ public final class ClusterAdminService implements ClusterAdmin {
     private final AdvertisedPeerAddress address;
     private final boolean loopback;
     private final ClusterStatusCollector collector;
-    private final IntFunction<List<String>> singleReplicaQueues;
+    private final GroupDirectory directory;
+    private final PlacementService balancer;
+    private final NodeRemovalHandler removals;
     private final NodeReplacementHandler replacements;
     private final LeaderRebalanceHandler rebalances;
     private final ReplicaMoveHandler replicaMoves;
 
     /// @param address this node's peer address, used if an invitation names no port
     /// @param loopback whether this node is unreachable for clients on other machines
-    /// @param singleReplicaQueues returns the names of the queues whose only replica is on a given
-    ///     node
     public ClusterAdminService(
             ClusterManager cluster,
             RaftGroups groups,
@@ -65,17 +59,21 @@ public final class ClusterAdminService implements ClusterAdmin {
             ClusterStatusCollector collector,
             AdvertisedPeerAddress address,
             boolean loopback,
-            IntFunction<List<String>> singleReplicaQueues) {
+            GroupContents contents,
+            GroupDirectory directory,
+            PlacementService balancer) {
         this.placement = placement;
         this.cluster = cluster;
         this.groups = groups;
         this.address = address;
         this.loopback = loopback;
         this.collector = collector;
-        this.singleReplicaQueues = singleReplicaQueues;
-        this.replacements = new NodeReplacementHandler(cluster, collector, singleReplicaQueues);
+        this.directory = directory;
+        this.balancer = balancer;
+        this.removals = new NodeRemovalHandler(cluster, collector, contents, groups.nodeId());
+        this.replacements = new NodeReplacementHandler(cluster, collector, contents);
         this.rebalances = new LeaderRebalanceHandler(cluster, collector);
-        this.replicaMoves = new ReplicaMoveHandler(cluster, collector);
+        this.replicaMoves = new ReplicaMoveHandler(cluster, collector, balancer);
     }
 
     @Override
@@ -84,58 +82,8 @@ public final class ClusterAdminService implements ClusterAdmin {
     }
 
     private ClusterJson overview(ClusterStatusSnapshot now) {
-        List<ClusterNodeJson> nodes = new ArrayList<>();
-        now.names().forEach((node, name) -> nodes.add(describeNode(now, node, name)));
-        List<ClusterGroupJson> all = new ArrayList<>();
-        for (RaftGroupReport group : now.groups().values()) {
-            all.add(
-                    new ClusterGroupJson(
-                            group.name(),
-                            now.leader(group),
-                            group.voters(),
-                            group.end(),
-                            now.lag(group)));
-        }
-        Map<Integer, String> zones = new TreeMap<>();
-        cluster.members().byNode().forEach((node, member) -> zones.put(node, member.zone()));
-        ReplicaMoveProgress progress =
-                ReplicaMoveProgress.of(now, cluster.members().byNode().values());
-        return new ClusterJson(
-                groups.clusterId(),
-                now.state().name(),
-                now.messages().summary(),
-                now.messages().clockSkewMessage(),
-                now.messages().zoneMessage(zones),
-                progress == null ? "" : progress.describe(),
-                progress == null ? 0 : progress.from(),
-                placement.placement().level(),
-                nodes,
-                all);
-    }
-
-    private ClusterNodeJson describeNode(ClusterStatusSnapshot now, int node, String name) {
-        boolean up = now.reports().containsKey(node);
-        ClusterMember member = cluster.members().byNode().get(node);
-        return new ClusterNodeJson(
-                node,
-                name,
-                up ? "up" : "away",
-                now.impairments().getOrDefault(node, Set.of()).stream()
-                        .map(Impairment::code)
-                        .toList(),
-                now.leaderCount(node),
-                now.hasDataReplicas(node),
-                new DataReplicaPlacement(now).voterGroupCount(node),
-                up ? now.lag(node) : null,
-                up ? now.clockOffsetsMs().getOrDefault(node, 0L) : null,
-                now.canStop(node),
-                now.messages().stopMessage(node),
-                member == null ? null : member.address(),
-                member == null ? null : member.listeners(),
-                member == null ? null : member.isDrained(),
-                member == null ? null : member.isLeaving(),
-                member == null ? null : member.zone(),
-                member == null ? null : member.release());
+        return new ClusterOverview(now, cluster.members().byNode(), directory)
+                .toJson(groups.clusterId(), placement.placement().level(), balancer.isBalanced());
     }
 
     @Override
@@ -252,55 +200,14 @@ public final class ClusterAdminService implements ClusterAdmin {
     }
 
     @Override
-    public CompletionStage<RemovalJson> planRemoval(String node) {
-        return collector
-                .collect()
-                .thenApply(
-                        now -> {
-                            int nodeId = resolveNodeId(now.names(), node);
-                            NodeRemovalPlan plan =
-                                    NodeRemovalPlan.of(
-                                            now,
-                                            nodeId,
-                                            singleReplicaQueues.apply(nodeId),
-                                            VoterPlan::voterCount);
-                            return new RemovalJson(
-                                    nodeId,
-                                    now.names().getOrDefault(nodeId, ""),
-                                    plan.problem(),
-                                    plan.losesData(),
-                                    plan.steps());
-                        });
+    public CompletionStage<RemovalJson> planRemoval(String node, boolean evacuate) {
+        return removals.plan(node, evacuate);
     }
 
     @Override
-    public CompletionStage<RemovedNodeJson> remove(String node, boolean allowDataLoss) {
-        return collector
-                .collect()
-                .thenCompose(
-                        now -> {
-                            int nodeId = resolveNodeId(now.names(), node);
-                            NodeRemovalPlan plan =
-                                    NodeRemovalPlan.of(
-                                            now,
-                                            nodeId,
-                                            singleReplicaQueues.apply(nodeId),
-                                            VoterPlan::voterCount);
-                            if (nodeId == groups.nodeId() && now.names().size() > 1) {
-                                throw new IllegalStateException(
-                                        "A node cannot remove itself: send the request to another node (--server).");
-                            }
-                            if (!plan.problem().isEmpty()) {
-                                throw new IllegalStateException(plan.problem());
-                            }
-                            if (plan.losesData() && !allowDataLoss) {
-                                throw new IllegalStateException(
-                                        NodeRemovalPlan.DATA_LOSS_WARNING
-                                                + " Pass --lose-data to accept the loss.");
-                            }
-                            return cluster.remove(nodeId);
-                        })
-                .thenApply(removed -> new RemovedNodeJson(removed.node(), removed.name()));
+    public CompletionStage<RemovedNodeJson> remove(
+            String node, boolean allowDataLoss, boolean evacuate) {
+        return removals.remove(node, allowDataLoss, evacuate);
     }
 
     @Override

@@ -1,9 +1,11 @@
 package io.mainstay.server.controller;
 
+import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.cluster.VoterPlan;
 import io.mainstay.server.health.ClusterStatusSnapshot;
 import io.mainstay.server.health.RaftGroupReport;
 
+import java.util.Collection;
 import java.util.List;
 
 /// The placement of the data replicas in one status snapshot. *Data replicas* are a node's replicas
@@ -22,6 +24,29 @@ record DataReplicaPlacement(ClusterStatusSnapshot snapshot) {
     /// Returns the number of data groups in which a node is a voter.
     long voterGroupCount(int node) {
         return dataGroups().stream().filter(group -> group.voters().contains(node)).count();
+    }
+
+    /// Returns the nodes other than `source` that stay and may host data replicas. A node that is down
+    /// counts if it has some.
+    List<Integer> targets(Collection<ClusterMember> members, int source) {
+        return VoterPlan.dataNodeCandidates(members).stream()
+                .filter(node -> node != source)
+                .filter(
+                        node ->
+                                snapshot.reports().containsKey(node)
+                                        ? snapshot.capacity(node).acceptsReplicas()
+                                        : snapshot.hasDataReplicas(node))
+                .toList();
+    }
+
+    /// Returns the highest number of wanted replicas among the groups on a node; 0 below format
+    /// level 5.
+    int maxReplicas(int node) {
+        return snapshot.intent().values().stream()
+                .filter(group -> group.isActive() && group.hosts().contains(node))
+                .mapToInt(group -> group.replicas().size())
+                .max()
+                .orElse(0);
     }
 
     /// Whether a node is a voter in every data group.

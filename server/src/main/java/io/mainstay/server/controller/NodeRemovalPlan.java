@@ -1,40 +1,74 @@
 package io.mainstay.server.controller;
 
+import io.mainstay.kernel.cluster.ClusterMember;
+import io.mainstay.kernel.cluster.VoterPlan;
 import io.mainstay.server.health.ClusterStatusSnapshot;
-import io.mainstay.server.health.RaftGroupReport;
+import io.mainstay.server.health.GroupContents;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 
 /// Describes the effects of permanently removing a node from the cluster.
 ///
 /// @param problem the reason why the node cannot be removed; empty if it can
-/// @param losesData whether, as far as is known, some data exists only on this node; the operator
-///     must then accept the loss
+/// @param loss the data that exists only on this node; the operator must accept its loss
+/// @param evacuates whether the node stays until its replicas have moved to other nodes
 /// @param steps one message per step
-public record NodeRemovalPlan(String problem, boolean losesData, List<String> steps) {
+public record NodeRemovalPlan(
+        String problem, DataLoss loss, boolean evacuates, List<String> steps) {
 
-    static final String DATA_LOSS_WARNING =
-            "The data of its queues, topics and transactions is on no other node and will be lost.";
+    /// Unlike a replacement, a removal waits for no new node.
+    static final int MIN_REMAINING_NODES = 1;
 
-    private static final int MAX_LISTED = 5;
-
-    /// Describes the queues that are lost with a node.
-    static String describeLostQueues(List<String> queues) {
-        return "%d queues have their only replica on that node and will be lost: %s%s."
-                .formatted(
-                        queues.size(),
-                        String.join(", ", queues.subList(0, Math.min(MAX_LISTED, queues.size()))),
-                        queues.size() > MAX_LISTED ? " and others" : "");
+    public boolean losesData() {
+        return loss.isAny();
     }
 
-    /// @param singleReplicaQueues the queues that exist only on this node
-    /// @param voterCount returns the number of voters for a cluster size
-    public static NodeRemovalPlan of(
+    /// Plans a removal that first moves the node's replicas, or an [#immediate] one if they cannot
+    /// move.
+    public static NodeRemovalPlan evacuating(
             ClusterStatusSnapshot now,
+            Collection<ClusterMember> members,
             int node,
-            List<String> singleReplicaQueues,
-            java.util.function.IntUnaryOperator voterCount) {
+            GroupContents contents) {
+        DataReplicaPlacement placement = new DataReplicaPlacement(now);
+        int targets = placement.targets(members, node).size();
+        if (!now.isPlacedPerGroup()
+                || !now.reports().containsKey(node)
+                || !now.hasDataReplicas(node)
+                || targets == 0
+                || !now.canStop(node)) {
+            return immediate(now, node, contents);
+        }
+        for (ClusterMember member : members) {
+            if (member.node() != node && member.requiredRemainingNodes() > MIN_REMAINING_NODES) {
+                return rejected(
+                        "%s is being replaced: wait until that has finished."
+                                .formatted(now.name(member.node())));
+            }
+        }
+        DataLoss loss = DataLoss.afterMoves(now, node, contents);
+        List<String> steps = new ArrayList<>();
+        steps.add(
+                "The other nodes take over the %d data replicas of %s, and the %d raft groups that it leads."
+                        .formatted(
+                                placement.voterGroupCount(node),
+                                now.name(node),
+                                now.leaderCount(node)));
+        if (targets < placement.maxReplicas(node)) {
+            steps.add(
+                    "Too few nodes remain for %d replicas, so some data groups will tolerate fewer failures."
+                            .formatted(placement.maxReplicas(node)));
+        }
+        steps.addAll(loss.messages());
+        steps.add("Then it is removed. " + describeExit(now, node));
+        return new NodeRemovalPlan("", loss, true, steps);
+    }
+
+    /// Plans a removal that takes effect at once.
+    public static NodeRemovalPlan immediate(
+            ClusterStatusSnapshot now, int node, GroupContents contents) {
         String name = now.name(node);
         if (now.names().size() == 1) {
             return rejected("%s is the only node.".formatted(name));
@@ -44,15 +78,8 @@ public record NodeRemovalPlan(String problem, boolean losesData, List<String> st
                     "Without %s the cluster would lose its quorum, since %s."
                             .formatted(name, now.messages().quorumLossReason(node)));
         }
-        List<RaftGroupReport> all = List.copyOf(now.groups().values());
-        long votes = all.stream().filter(group -> group.voters().contains(node)).count();
-        boolean hasOnlyReplica =
-                all.stream().anyMatch(group -> group.voters().equals(List.of(node)))
-                        // If no node reports a data group, the data groups are on the unreachable
-                        // node.
-                        || !now.reports().containsKey(node)
-                                && all.stream().noneMatch(RaftGroupReport::isDataGroup);
         int remaining = now.names().size() - 1;
+        int voters = VoterPlan.voterCount(remaining);
         List<String> steps = new ArrayList<>();
         steps.add(
                 "The other nodes stop accepting %s and take over the %d raft groups that it leads."
@@ -60,26 +87,26 @@ public record NodeRemovalPlan(String problem, boolean losesData, List<String> st
         steps.add(
                 "It stops being a voter in %d raft groups; of the %d remaining nodes, %d %s."
                         .formatted(
-                                votes,
+                                NodeReplacementPlan.voterGroupCount(now, node),
                                 remaining,
-                                voterCount.applyAsInt(remaining),
-                                voterCount.applyAsInt(remaining) == 1
-                                        ? "is a voter"
-                                        : "are voters"));
-        if (!singleReplicaQueues.isEmpty()) {
-            steps.add(describeLostQueues(singleReplicaQueues));
+                                voters,
+                                voters == 1 ? "is a voter" : "are voters"));
+        if (now.isPlacedPerGroup() && now.hasDataReplicas(node)) {
+            steps.add("Its data groups lack a replica until another node has rebuilt it.");
         }
-        if (hasOnlyReplica) {
-            steps.add(DATA_LOSS_WARNING);
-        }
-        steps.add(
-                now.reports().containsKey(node)
-                        ? "Its process exits and cannot be restarted on its data directory."
-                        : "It is unreachable: if it restarts, it exits and does not rejoin.");
-        return new NodeRemovalPlan("", hasOnlyReplica || !singleReplicaQueues.isEmpty(), steps);
+        DataLoss loss = DataLoss.withoutMoves(now, node, contents);
+        steps.addAll(loss.messages());
+        steps.add(describeExit(now, node));
+        return new NodeRemovalPlan("", loss, false, steps);
+    }
+
+    static String describeExit(ClusterStatusSnapshot now, int node) {
+        return now.reports().containsKey(node)
+                ? "Its process exits and cannot be restarted on its data directory."
+                : "If it restarts, it exits and does not rejoin.";
     }
 
     private static NodeRemovalPlan rejected(String reason) {
-        return new NodeRemovalPlan(reason, false, List.of());
+        return new NodeRemovalPlan(reason, DataLoss.NONE, false, List.of());
     }
 }

@@ -6,11 +6,10 @@ import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.server.health.ClusterStatusCollector;
 import io.mainstay.server.health.ClusterStatusSnapshot;
+import io.mainstay.server.health.GroupContents;
 
 import java.util.Collection;
-import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.IntFunction;
 
 /// Handles operator requests to replace a node, as planned by [NodeReplacementPlan]. See
 /// [io.mainstay.head.base.ClusterAdmin] for the responses.
@@ -18,17 +17,13 @@ final class NodeReplacementHandler {
 
     private final ClusterManager cluster;
     private final ClusterStatusCollector collector;
-    private final IntFunction<List<String>> singleReplicaQueues;
+    private final GroupContents contents;
 
-    /// @param singleReplicaQueues returns the names of the queues whose only replica is on a given
-    ///     node
     NodeReplacementHandler(
-            ClusterManager cluster,
-            ClusterStatusCollector collector,
-            IntFunction<List<String>> singleReplicaQueues) {
+            ClusterManager cluster, ClusterStatusCollector collector, GroupContents contents) {
         this.cluster = cluster;
         this.collector = collector;
-        this.singleReplicaQueues = singleReplicaQueues;
+        this.contents = contents;
     }
 
     private Collection<ClusterMember> members() {
@@ -44,11 +39,7 @@ final class NodeReplacementHandler {
                             return toJson(
                                     now,
                                     nodeId,
-                                    NodeReplacementPlan.of(
-                                            now,
-                                            members(),
-                                            nodeId,
-                                            singleReplicaQueues.apply(nodeId)));
+                                    NodeReplacementPlan.of(now, members(), nodeId, contents));
                         });
     }
 
@@ -59,7 +50,7 @@ final class NodeReplacementHandler {
                 now.names().getOrDefault(node, ""),
                 plan.problem(),
                 plan.needsNewMachine(),
-                plan.losesData(),
+                plan.loss().isAny(),
                 NodeReplacementPlan.voterGroupCount(now, node),
                 plan.steps());
     }
@@ -72,21 +63,13 @@ final class NodeReplacementHandler {
                             int nodeId = ClusterAdminService.resolveNodeId(now.names(), node);
 
                             NodeReplacementPlan plan =
-                                    NodeReplacementPlan.of(
-                                            now,
-                                            members(),
-                                            nodeId,
-                                            singleReplicaQueues.apply(nodeId));
+                                    NodeReplacementPlan.of(now, members(), nodeId, contents);
                             if (!plan.problem().isEmpty()) {
                                 throw new IllegalStateException(plan.problem());
                             }
-                            if (plan.losesData() && !allowDataLoss) {
-                                throw new IllegalStateException(
-                                        NodeRemovalPlan.describeLostQueues(
-                                                        singleReplicaQueues.apply(nodeId))
-                                                + " Pass --lose-data to accept the loss.");
-                            }
-                            return cluster.replace(nodeId, plan.minRemainingNodes(), allowDataLoss)
+                            plan.loss().requireAccepted(allowDataLoss);
+                            return cluster.replace(
+                                            nodeId, plan.minRemainingNodes(), plan.loss().isAny())
                                     .thenApply(member -> toJson(now, nodeId, plan));
                         });
     }

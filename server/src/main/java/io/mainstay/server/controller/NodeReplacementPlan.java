@@ -3,6 +3,7 @@ package io.mainstay.server.controller;
 import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.cluster.VoterPlan;
 import io.mainstay.server.health.ClusterStatusSnapshot;
+import io.mainstay.server.health.GroupContents;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,23 +14,22 @@ import java.util.stream.Collectors;
 ///
 /// @param problem the reason why the node cannot be replaced; empty if it can
 /// @param needsNewMachine whether a new machine must join first
-/// @param losesData whether some data exists only on that node; the node stays until that data is
+/// @param loss the data that exists only on that node; the node stays until that data is
 ///     deleted or the operator accepts the loss
 /// @param minRemainingNodes the number of other nodes that must exist before the node is removed
 /// @param steps one message per step
 record NodeReplacementPlan(
         String problem,
         boolean needsNewMachine,
-        boolean losesData,
+        DataLoss loss,
         int minRemainingNodes,
         List<String> steps) {
 
-    /// @param singleReplicaQueues the queues that exist only on this node
     static NodeReplacementPlan of(
             ClusterStatusSnapshot now,
             Collection<ClusterMember> members,
             int node,
-            List<String> singleReplicaQueues) {
+            GroupContents contents) {
         String name = now.name(node);
         List<String> leaving =
                 members.stream()
@@ -38,7 +38,7 @@ record NodeReplacementPlan(
                         .toList();
         if (!leaving.isEmpty()) {
             return rejected(
-                    "%s is being replaced: wait until that has finished."
+                    "%s is leaving the cluster: wait until that has finished."
                             .formatted(leaving.getFirst()));
         }
         if (now.state() == ClusterStatusSnapshot.State.HALTED) {
@@ -51,12 +51,19 @@ record NodeReplacementPlan(
                         .filter(known -> known > 0)
                         .findFirst()
                         .orElse(VoterPlan.requiredRemainingNodes(now.names().size()));
+        DataReplicaPlacement placement = new DataReplicaPlacement(now);
+        if (placement.targets(members, node).size() < placement.maxReplicas(node)) {
+            // The other members cannot host all its replicas.
+            minRemainingNodes = Math.max(minRemainingNodes, now.names().size());
+        }
         boolean needsNewMachine = now.names().size() - 1 < minRemainingNodes;
         List<String> steps = new ArrayList<>();
         steps.add(
                 needsNewMachine
                         ? "A new machine joins with the next invitation."
-                        : "%s takes its place.".formatted(describeSpares(now, node)));
+                        : now.isPlacedPerGroup()
+                                ? "The other nodes take its place."
+                                : "%s takes its place.".formatted(describeSpares(now, node)));
         int leaderCount = now.leaderCount(node);
         if (leaderCount > 0) {
             steps.add(
@@ -64,23 +71,22 @@ record NodeReplacementPlan(
                             .formatted(leaderCount, name));
         }
         steps.add(
-                "The new node acquires replicas of all data. Until it has caught up, "
+                (now.isPlacedPerGroup()
+                                ? "Its %d data replicas are rebuilt elsewhere. Until they have caught up, "
+                                        .formatted(placement.voterGroupCount(node))
+                                : "The new node acquires replicas of all data. Until it has caught up, ")
                         + (now.reports().containsKey(node)
                                 ? "%s keeps its replicas and remains a voter in %d raft groups."
                                         .formatted(name, voterGroupCount(now, node))
                                 : "no other node may be lost."));
-        if (!singleReplicaQueues.isEmpty()) {
-            steps.add(NodeRemovalPlan.describeLostQueues(singleReplicaQueues));
-        }
+        DataLoss loss =
+                now.isPlacedPerGroup() && !now.reports().containsKey(node)
+                        ? DataLoss.withoutMoves(now, node, contents)
+                        : DataLoss.afterMoves(now, node, contents);
+        steps.addAll(loss.messages());
         steps.add(
-                "Then %s is removed. %s"
-                        .formatted(
-                                name,
-                                now.reports().containsKey(node)
-                                        ? "Its process exits and cannot be restarted on its data directory."
-                                        : "If it restarts, it exits and does not rejoin."));
-        return new NodeReplacementPlan(
-                "", needsNewMachine, !singleReplicaQueues.isEmpty(), minRemainingNodes, steps);
+                "Then %s is removed. %s".formatted(name, NodeRemovalPlan.describeExit(now, node)));
+        return new NodeReplacementPlan("", needsNewMachine, loss, minRemainingNodes, steps);
     }
 
     /// Returns the number of raft groups in which the node is a voter.
@@ -101,6 +107,6 @@ record NodeReplacementPlan(
     }
 
     private static NodeReplacementPlan rejected(String reason) {
-        return new NodeReplacementPlan(reason, false, false, 0, List.of());
+        return new NodeReplacementPlan(reason, false, DataLoss.NONE, 0, List.of());
     }
 }

@@ -10,14 +10,17 @@ import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.server.health.ClusterStatusCollector;
 import io.mainstay.server.health.ClusterStatusSnapshot;
+import io.mainstay.server.health.GroupContents;
 import io.mainstay.server.health.RaftGroupReport;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
-import java.util.function.IntFunction;
+import java.util.Map;
 
 /// Completes node replacements: removes a replaced node once nothing depends on it. [VoterPlan]
 /// chooses the voters, and [LocalReplicaManager] decides whether this node hosts data replicas.
@@ -28,23 +31,28 @@ public final class ReplacementReconciler {
 
     public static final Duration TICK_INTERVAL = Duration.ofSeconds(5);
 
+    /// A node that merely restarts is back within this minute, and keeps its only replicas.
+    private static final int TICKS_UNTIL_LOST = 12;
+
+    /// The consecutive ticks in which each leaving node did not respond.
+    private final Map<Integer, Integer> ticksDown = new HashMap<>();
+
     private final ClusterManager cluster;
     private final RaftGroups groups;
     private final ClusterStatusCollector collector;
-    private final IntFunction<List<String>> singleReplicaQueues;
+    private final GroupContents contents;
     private final LocalReplicaManager localReplicas;
 
-    /// @param singleReplicaQueues returns the queues whose only replica is on a given node
     public ReplacementReconciler(
             ClusterManager cluster,
             RaftGroups groups,
             ClusterStatusCollector collector,
-            IntFunction<List<String>> singleReplicaQueues,
+            GroupContents contents,
             LocalReplicaManager localReplicas) {
         this.cluster = cluster;
         this.groups = groups;
         this.collector = collector;
-        this.singleReplicaQueues = singleReplicaQueues;
+        this.contents = contents;
         this.localReplicas = localReplicas;
     }
 
@@ -63,6 +71,9 @@ public final class ReplacementReconciler {
                 !leaving.isEmpty()
                         && groups.meta().status().role() == RaftGroup.Role.LEADER
                         && VoterPlan.enoughNodesRemain(members.byNode().values());
+        if (!mayRemove) {
+            ticksDown.clear();
+        }
         boolean replicasMayChange = localReplicas.mayNeedChange();
         if (!mayRemove && !replicasMayChange) {
             return;
@@ -76,14 +87,27 @@ public final class ReplacementReconciler {
         }
     }
 
+    /// Whether a raft group depends on the node, or might.
+    ///
+    /// @param abandonsFactorOne whether groups with the replication factor 1 may be lost
+    static boolean isNeeded(ClusterStatusSnapshot now, int node, boolean abandonsFactorOne) {
+        Collection<RaftGroupReport> groups = now.groups().values();
+        return groups.stream().noneMatch(RaftGroupReport::isDataGroup)
+                || groups.stream()
+                        .anyMatch(
+                                group ->
+                                        now.hasFactorOne(group)
+                                                ? !abandonsFactorOne && now.mayVote(node, group)
+                                                : now.leader(group) < 0
+                                                        || now.mayVote(node, group));
+    }
+
     private void removeIfUnneeded(ClusterStatusSnapshot now, ClusterMember member) {
-        boolean allGroupsKnown =
-                now.groups().values().stream().anyMatch(RaftGroupReport::isDataGroup)
-                        && now.groups().values().stream().allMatch(group -> now.leader(group) >= 0);
-        if (!allGroupsKnown
-                || NodeReplacementPlan.voterGroupCount(now, member.node()) > 0
-                || !member.allowsDataLoss()
-                        && !singleReplicaQueues.apply(member.node()).isEmpty()) {
+        int node = member.node();
+        int downTicks = now.reports().containsKey(node) ? 0 : ticksDown.getOrDefault(node, 0) + 1;
+        ticksDown.put(node, downTicks);
+        if (isNeeded(now, node, member.allowsDataLoss() && downTicks > TICKS_UNTIL_LOST)
+                || !member.allowsDataLoss() && !contents.pinnedTo(node).isEmpty()) {
             return;
         }
         cluster.remove(member.node())

@@ -1,11 +1,14 @@
 package io.mainstay.server.controller;
 
+import static io.mainstay.server.controller.ReplicaMovePlan.ANY_NODE;
+
 import io.mainstay.head.base.status.NodeCapacityJson;
 import io.mainstay.head.base.status.NodeNumberJson;
 import io.mainstay.head.base.status.ReplicaMoveJson;
 import io.mainstay.head.base.status.ReplicaPlanJson;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.ClusterMember;
+import io.mainstay.kernel.controller.PlacementService;
 import io.mainstay.server.health.ClusterStatusCollector;
 import io.mainstay.server.health.ClusterStatusSnapshot;
 import io.mainstay.server.health.NodeCapacity;
@@ -13,6 +16,7 @@ import io.mainstay.server.health.NodeCapacity;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /// Handles operator requests to move data replicas from one node to another. *Data replicas* are a
@@ -22,8 +26,11 @@ final class ReplicaMoveHandler {
 
     private final ClusterManager cluster;
     private final ClusterStatusCollector collector;
+    private final PlacementService balancer;
 
-    ReplicaMoveHandler(ClusterManager cluster, ClusterStatusCollector collector) {
+    ReplicaMoveHandler(
+            ClusterManager cluster, ClusterStatusCollector collector, PlacementService balancer) {
+        this.balancer = balancer;
         this.cluster = cluster;
         this.collector = collector;
     }
@@ -37,6 +44,22 @@ final class ReplicaMoveHandler {
     }
 
     private ReplicaMovePlan plan(ClusterStatusSnapshot now, String from, String to) {
+        if (now.isPlacedPerGroup() && !from.isEmpty()) {
+            return ReplicaMovePlan.evacuation(
+                    now,
+                    members(),
+                    ClusterAdminService.resolveNodeId(now.names(), from),
+                    to.isEmpty() ? ANY_NODE : ClusterAdminService.resolveNodeId(now.names(), to));
+        }
+        if (now.isPlacedPerGroup() && to.isEmpty()) {
+            return new ReplicaMovePlan(
+                    "",
+                    balancer.isEven()
+                            ? List.of()
+                            : List.of(
+                                    new ReplicaMovePlan.Move(
+                                            ANY_NODE, ANY_NODE, "the placement is uneven")));
+        }
         if (from.isEmpty() != to.isEmpty()) {
             throw new IllegalStateException(
                     "Specify both the source and the target node, or neither.");
@@ -56,9 +79,9 @@ final class ReplicaMoveHandler {
             moves.add(
                     new ReplicaMoveJson(
                             move.from(),
-                            now.name(move.from()),
+                            move.from() == ANY_NODE ? "the fullest nodes" : now.name(move.from()),
                             move.to(),
-                            now.name(move.to()),
+                            move.to() == ANY_NODE ? "the other nodes" : now.name(move.to()),
                             move.reason(),
                             move.steps(now)));
         }
@@ -90,6 +113,9 @@ final class ReplicaMoveHandler {
                                                 : plan.problem());
                             }
                             ReplicaMovePlan.Move move = plan.moves().getFirst();
+                            if (now.isPlacedPerGroup()) {
+                                return startPerGroup(move).thenApply(_ -> toJson(now, plan));
+                            }
                             // The order matters: if the second step fails, another node acquires
                             // the replicas.
                             return cluster.setReplicaPreference(
@@ -103,6 +129,57 @@ final class ReplicaMoveHandler {
                         });
     }
 
+    private CompletionStage<?> startPerGroup(ReplicaMovePlan.Move move) {
+        if (move.from() == ANY_NODE) {
+            return balancer.rebalance()
+                    .thenAccept(
+                            isStored -> {
+                                if (!isStored) {
+                                    throw new IllegalStateException(
+                                            "The request may not have been stored: try again.");
+                                }
+                            });
+        }
+        // The controller must know the target before it plans the first group.
+        return preferOnly(move.to())
+                .thenCompose(
+                        _ ->
+                                cluster.setReplicaPreference(
+                                        move.from(), ClusterMember.ReplicaPreference.ELSEWHERE));
+    }
+
+    /// Makes one node, or none, the preferred target, instead of the target of an earlier move.
+    private CompletionStage<?> preferOnly(int target) {
+        CompletionStage<?> done = CompletableFuture.completedFuture(true);
+        for (ClusterMember member : members()) {
+            boolean isTarget = member.node() == target;
+            if (isTarget
+                    != (member.replicaPreference() == ClusterMember.ReplicaPreference.WANTED)) {
+                ClusterMember.ReplicaPreference preference =
+                        isTarget
+                                ? ClusterMember.ReplicaPreference.WANTED
+                                : ClusterMember.ReplicaPreference.AS_USUAL;
+                done =
+                        done.thenCompose(
+                                _ -> cluster.setReplicaPreference(member.node(), preference));
+            }
+        }
+        return done;
+    }
+
+    /// Lets the controller place replicas on a node again, during a move or after it.
+    private CompletionStage<NodeNumberJson> readmit(ClusterStatusSnapshot now, int node) {
+        ClusterMember member = cluster.members().byNode().get(node);
+        if (member == null
+                || member.replicaPreference() != ClusterMember.ReplicaPreference.ELSEWHERE) {
+            throw new IllegalStateException(
+                    "No move of the replicas of %s was requested.".formatted(now.name(node)));
+        }
+        return cluster.setReplicaPreference(node, ClusterMember.ReplicaPreference.AS_USUAL)
+                .thenCompose(_ -> preferOnly(ANY_NODE))
+                .thenApply(_ -> new NodeNumberJson(node));
+    }
+
     /// Cancels a move: the replicas stay on the source, and the target releases what it has
     /// acquired.
     CompletionStage<NodeNumberJson> cancel(String from) {
@@ -111,6 +188,9 @@ final class ReplicaMoveHandler {
                 .thenCompose(
                         now -> {
                             int nodeId = ClusterAdminService.resolveNodeId(now.names(), from);
+                            if (now.isPlacedPerGroup()) {
+                                return readmit(now, nodeId);
+                            }
                             ReplicaMoveProgress progress = ReplicaMoveProgress.of(now, members());
                             if (progress == null || progress.from() != nodeId) {
                                 throw new IllegalStateException(

@@ -16,13 +16,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Plans moves of data replicas between nodes. A node's data replicas always move together, because
-/// topics, transactions, jobs and backups need them on one node. Moves run one at a time.
+/// Plans moves of data replicas between nodes. Below format level 5 a node's data replicas move
+/// together, one node at a time. From that level on the controller places each group, and a move
+/// only tells it which node to [empty][#evacuation].
 ///
 /// @param problem the reason why no move is possible; empty if it is possible
 /// @param moves empty if the replicas are already well placed
 record ReplicaMovePlan(String problem, List<Move> moves) {
 
+    /// @param from the source, or [#ANY_NODE]; likewise `to`
     /// @param reason why the target is better than the source, as a message fragment
     record Move(int from, int to, String reason) {
 
@@ -30,6 +32,19 @@ record ReplicaMovePlan(String problem, List<Move> moves) {
         List<String> steps(ClusterStatusSnapshot now) {
             String source = now.name(from);
             String target = now.name(to);
+            if (now.isPlacedPerGroup()) {
+                String copy =
+                        "Each data group is copied to its new node, which becomes a voter before the old replica is deleted.";
+                return from == ANY_NODE
+                        ? List.of(copy)
+                        : List.of(
+                                copy,
+                                "%s stays in the cluster and serves all clients. It gets no replicas until: mainstay cluster move-replicas %s --undo"
+                                        .formatted(
+                                                source,
+                                                ClusterStatusSnapshot.commandLineName(
+                                                        now.names(), from)));
+            }
             return List.of(
                     "%s acquires replicas of all queues, topics and transactions."
                             .formatted(target),
@@ -39,6 +54,9 @@ record ReplicaMovePlan(String problem, List<Move> moves) {
                             .formatted(source, target));
         }
     }
+
+    /// Stands for the nodes that the controller chooses.
+    static final int ANY_NODE = 0;
 
     /// A target must have this many times the source's free disk space to justify a move.
     private static final int FREE_DISK_FACTOR = 2;
@@ -168,13 +186,9 @@ record ReplicaMovePlan(String problem, List<Move> moves) {
         if (now.hasDataReplicas(to)) {
             return rejected("%s already has data replicas.".formatted(now.name(to)));
         }
-        if (!now.capacity(to).acceptsReplicas()) {
-            return rejected(
-                    "%s does not accept data replicas: its key cluster.replicas is false."
-                            .formatted(now.name(to)));
-        }
-        if (now.isDiskLow(to)) {
-            return rejected("%s is low on disk.".formatted(now.name(to)));
+        String unsuitable = targetProblem(now, to);
+        if (!unsuitable.isEmpty()) {
+            return rejected(unsuitable);
         }
         if (!fits(now.capacity(from), now.capacity(to))) {
             return rejected(
@@ -186,6 +200,45 @@ record ReplicaMovePlan(String problem, List<Move> moves) {
                                     formatGib(now.capacity(from).journalBytes())));
         }
         return new ReplicaMovePlan("", List.of(new Move(from, to, "requested by the operator")));
+    }
+
+    /// Validates and plans the move of all replicas off a node, group by group.
+    ///
+    /// @param to takes the groups that it does not host yet; may be [#ANY_NODE]
+    static ReplicaMovePlan evacuation(
+            ClusterStatusSnapshot now, Collection<ClusterMember> members, int from, int to) {
+        if (!now.hasDataReplicas(from)) {
+            return rejected("%s has no data replicas.".formatted(now.name(from)));
+        }
+        DataReplicaPlacement placement = new DataReplicaPlacement(now);
+        Set<Integer> targets = new HashSet<>(placement.targets(members, from));
+        if (to != ANY_NODE) {
+            if (to == from
+                    || !now.reports().containsKey(to)
+                    || !VoterPlan.remainingNodes(members).contains(to)) {
+                return rejected(
+                        "The target must be another node that is up and stays in the cluster.");
+            }
+            String unsuitable = targetProblem(now, to);
+            if (!unsuitable.isEmpty()) {
+                return rejected(unsuitable);
+            }
+            targets.add(to);
+        }
+        int needed = Math.max(1, placement.maxReplicas(from));
+        return targets.size() < needed
+                ? rejected(
+                        "Too few nodes: the data groups of %s need %d other nodes that accept replicas, and there are %d."
+                                .formatted(now.name(from), needed, targets.size()))
+                : new ReplicaMovePlan("", List.of(new Move(from, to, "requested by the operator")));
+    }
+
+    private static String targetProblem(ClusterStatusSnapshot now, int to) {
+        if (!now.capacity(to).acceptsReplicas()) {
+            return "%s does not accept data replicas: its key cluster.replicas is false."
+                    .formatted(now.name(to));
+        }
+        return now.isDiskLow(to) ? "%s is low on disk.".formatted(now.name(to)) : "";
     }
 
     private static ReplicaMovePlan rejected(String reason) {

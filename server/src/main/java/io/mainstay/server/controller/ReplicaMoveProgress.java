@@ -70,13 +70,18 @@ record ReplicaMoveProgress(ClusterStatusSnapshot snapshot, int from, int to) {
     /// Describes the progress, and what the operator can do if the move is stalled.
     String describe() {
         String source = snapshot.name(from);
+        String undo =
+                "To cancel the move: mainstay cluster move-replicas %s --undo"
+                        .formatted(ClusterStatusSnapshot.commandLineName(snapshot.names(), from));
+        if (snapshot.isPlacedPerGroup()) {
+            return "Replicas left to move off %s: %d. %s"
+                    .formatted(
+                            source, new DataReplicaPlacement(snapshot).voterGroupCount(from), undo);
+        }
         if (isTransferComplete()) {
             return "Other nodes have all replicas of %s, which releases its own%s."
                     .formatted(source, isReachable(from) ? "" : " when it is back");
         }
-        String undo =
-                "To cancel the move: mainstay cluster move-replicas %s --undo"
-                        .formatted(ClusterStatusSnapshot.commandLineName(snapshot.names(), from));
         if (to == 0) {
             return "The replicas of %s are waiting to move, but there is no target node yet. %s"
                     .formatted(source, undo);

@@ -13,7 +13,7 @@ record ClusterQuorum(ClusterStatusSnapshot snapshot) {
     /// and the replicated data groups.
     Collection<RaftGroupReport> sharedGroups() {
         return snapshot.groups().values().stream()
-                .filter(group -> !group.isDataGroup() || group.voters().size() > 1)
+                .filter(group -> !snapshot.isUnreplicated(group))
                 .toList();
     }
 
@@ -55,10 +55,10 @@ record ClusterQuorum(ClusterStatusSnapshot snapshot) {
                 .anyMatch(group -> !snapshot.names().keySet().containsAll(group.voters()));
     }
 
-    /// Whether any data group has a single voter.
+    /// Whether any data group has a single voter although its replication factor is higher.
     boolean hasUnreplicatedDataGroups() {
         return snapshot.groups().values().stream()
-                .anyMatch(group -> group.isDataGroup() && group.voters().size() == 1);
+                .anyMatch(group -> snapshot.isUnreplicated(group) && !snapshot.hasFactorOne(group));
     }
 
     private int faultTolerance(Collection<RaftGroupReport> groups) {

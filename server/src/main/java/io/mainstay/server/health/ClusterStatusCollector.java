@@ -4,6 +4,7 @@ import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.Impairment;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.peer.CallKind;
+import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.platform.Clock;
 import io.mainstay.server.health.ClusterStatusSnapshot.Replica;
 
@@ -38,16 +39,20 @@ public final class ClusterStatusCollector {
     private final RaftGroups groups;
     private final Clock clock;
     private final String name;
+    private final Supplier<Map<Integer, DataGroup>> intent;
 
     /// @param name this node's configured name
     /// @param capacity this node's capacity for data replicas
+    /// @param intent see [ClusterStatusSnapshot#intent]
     public ClusterStatusCollector(
             ClusterManager cluster,
             RaftGroups groups,
             Clock clock,
             String name,
             Supplier<NodeCapacity> capacity,
-            Supplier<Map<Integer, Set<Impairment>>> impairments) {
+            Supplier<Map<Integer, Set<Impairment>>> impairments,
+            Supplier<Map<Integer, DataGroup>> intent) {
+        this.intent = intent;
         this.impairments = impairments;
         this.cluster = cluster;
         this.groups = groups;
@@ -143,6 +148,9 @@ public final class ClusterStatusCollector {
                             .exceptionally(unreachable -> null));
         }
         return CompletableFuture.allOf(requests.toArray(CompletableFuture[]::new))
-                .thenApply(all -> ClusterStatusSnapshot.of(names, reports, clocks));
+                .thenApply(
+                        all ->
+                                ClusterStatusSnapshot.of(names, reports, clocks)
+                                        .withIntent(intent.get()));
     }
 }

@@ -61,6 +61,9 @@ public final class ClusterStatusMessages {
                     .formatted(first);
         }
         int nonDataTolerance = quorum.nonDataFaultTolerance();
+        if (tolerance == 0 && snapshot.isPlacedPerGroup()) {
+            return describeDispensable();
+        }
         if (tolerance == 0) {
             return "%s may be lost at this moment: %s."
                     .formatted(
@@ -71,10 +74,33 @@ public final class ClusterStatusMessages {
                         ? "Any one node may be lost%s."
                                 .formatted(
                                         nonDataTolerance > 1
+                                                        && !snapshot.names().keySet().stream()
+                                                                .allMatch(snapshot::hasDataReplicas)
                                                 ? ", or two if one of them has no data replicas"
                                                 : "")
                         : "Any %d nodes may be lost.".formatted(tolerance))
-                + (quorum.hasUnreplicatedDataGroups() ? " Queues are not replicated." : "");
+                + unreplicatedNote();
+    }
+
+    private String describeDispensable() {
+        String dispensable =
+                snapshot.reports().keySet().stream()
+                        .filter(snapshot::canStop)
+                        .map(snapshot::name)
+                        .collect(Collectors.joining(" or "));
+        return "%s may be lost at this moment: %s."
+                .formatted(
+                        dispensable.isEmpty() ? "No node" : "No node but " + dispensable,
+                        describeUnavailable());
+    }
+
+    private String unreplicatedNote() {
+        if (quorum.hasUnreplicatedDataGroups()) {
+            return " Queues are not replicated.";
+        }
+        return snapshot.groups().values().stream().anyMatch(snapshot::hasFactorOne)
+                ? " Queues and topics with one replica depend on their node."
+                : "";
     }
 
     /// Describes what is unavailable, as the first half of a message.
@@ -82,9 +108,11 @@ public final class ClusterStatusMessages {
         if (halted.size() == quorum.sharedGroups().size()) {
             return "The cluster has no quorum";
         }
-        return halted.stream().allMatch(RaftGroupReport::isDataGroup)
+        long dataGroups =
+                quorum.sharedGroups().stream().filter(RaftGroupReport::isDataGroup).count();
+        return halted.size() == dataGroups && halted.stream().allMatch(RaftGroupReport::isDataGroup)
                 ? "Durable queues, topics and transactions have no quorum"
-                : "No quorum in "
+                : "No quorum in raft groups "
                         + halted.stream()
                                 .map(RaftGroupReport::name)
                                 .collect(Collectors.joining(", "));
@@ -104,7 +132,12 @@ public final class ClusterStatusMessages {
                             .sorted()
                             .map(snapshot::name)
                             .collect(Collectors.joining(", "));
-            return behind.isEmpty() ? "a node was just removed" : behind + " has not caught up yet";
+            if (!behind.isEmpty()) {
+                return behind + " has not caught up yet";
+            }
+            return quorum.hasRemovedVoter()
+                    ? "a node was just removed"
+                    : "some raft groups still lack voters";
         }
         return String.join(", ", unreachable)
                 + (unreachable.size() == 1 ? " is" : " are")
@@ -117,12 +150,7 @@ public final class ClusterStatusMessages {
             return "No: %s is the only node.".formatted(snapshot.name(node));
         }
         if (snapshot.canStop(node)) {
-            boolean queues =
-                    snapshot.groups().values().stream()
-                            .anyMatch(
-                                    group ->
-                                            group.isDataGroup()
-                                                    && group.voters().equals(List.of(node)));
+            boolean queues = !snapshot.groupsOnlyOn(node).isEmpty();
             String low =
                     quorum.neededLowDisks(node).stream()
                             .map(snapshot::name)
@@ -130,7 +158,9 @@ public final class ClusterStatusMessages {
             return "Yes: the cluster keeps running without %s.%s%s"
                     .formatted(
                             snapshot.name(node),
-                            queues ? " Its queues are unavailable until it is back." : "",
+                            queues
+                                    ? " Its unreplicated queues and topics are unavailable until it is back."
+                                    : "",
                             low.isEmpty()
                                     ? ""
                                     : " The cluster then depends on "

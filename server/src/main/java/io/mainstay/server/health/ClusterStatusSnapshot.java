@@ -1,7 +1,9 @@
 package io.mainstay.server.health;
 
 import io.mainstay.kernel.cluster.Impairment;
+import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.peer.NodeDisplayNames;
+import io.mainstay.kernel.placement.DataGroup;
 
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +21,7 @@ import java.util.TreeMap;
 /// @param capacities each node's capacity for data replicas
 /// @param caughtUp the replicas that lagged in `reports` but caught up shortly afterwards
 /// @param impairments the impairments of the nodes that have any
+/// @param intent the intended placement of each data group, by id; empty below format level 5
 public record ClusterStatusSnapshot(
         Map<Integer, String> names,
         Map<Integer, List<RaftGroupReport>> reports,
@@ -26,7 +29,8 @@ public record ClusterStatusSnapshot(
         Map<Integer, Map<Integer, Long>> writtenBytes,
         Map<Integer, NodeCapacity> capacities,
         Set<Replica> caughtUp,
-        Map<Integer, Set<Impairment>> impairments) {
+        Map<Integer, Set<Impairment>> impairments,
+        Map<Integer, DataGroup> intent) {
 
     /// One node's replica of one raft group.
     record Replica(int node, int group) {}
@@ -37,13 +41,45 @@ public record ClusterStatusSnapshot(
             Map<Integer, Long> clockOffsetsMs,
             Map<Integer, Map<Integer, Long>> writtenBytes,
             Map<Integer, NodeCapacity> capacities) {
-        this(names, reports, clockOffsetsMs, writtenBytes, capacities, Set.of(), Map.of());
+        this(
+                names,
+                reports,
+                clockOffsetsMs,
+                writtenBytes,
+                capacities,
+                Set.of(),
+                Map.of(),
+                Map.of());
     }
 
     public ClusterStatusSnapshot with(
             Set<Replica> laterCaughtUp, Map<Integer, Set<Impairment>> impaired) {
         return new ClusterStatusSnapshot(
-                names, reports, clockOffsetsMs, writtenBytes, capacities, laterCaughtUp, impaired);
+                names,
+                reports,
+                clockOffsetsMs,
+                writtenBytes,
+                capacities,
+                laterCaughtUp,
+                impaired,
+                intent);
+    }
+
+    public ClusterStatusSnapshot withIntent(Map<Integer, DataGroup> dataGroups) {
+        return new ClusterStatusSnapshot(
+                names,
+                reports,
+                clockOffsetsMs,
+                writtenBytes,
+                capacities,
+                caughtUp,
+                impairments,
+                dataGroups);
+    }
+
+    /// Whether each data group has its own set of nodes. Otherwise three nodes host all of them.
+    public boolean isPlacedPerGroup() {
+        return !intent.isEmpty();
     }
 
     static ClusterStatusSnapshot of(
@@ -62,28 +98,90 @@ public record ClusterStatusSnapshot(
         return new ClusterStatusSnapshot(names, groupReports, clockOffsetsMs, bytes, capacities);
     }
 
-    /// Returns each raft group as reported by its leader, or else by the node with the highest
-    /// term.
+    /// Returns each raft group in use, as reported by its leader, or else by its most current
+    /// replica. A data group whose nodes are all down appears with the voters of its intent.
     public Map<Integer, RaftGroupReport> groups() {
         Map<Integer, RaftGroupReport> groups = new TreeMap<>();
+        Set<Integer> fromLeader = new HashSet<>();
         reports.forEach(
-                (node, groupReports) ->
-                        groupReports.forEach(
-                                each ->
-                                        groups.merge(
-                                                each.id(),
-                                                each,
-                                                (one, other) ->
-                                                        isMoreAuthoritative(node, other, one)
-                                                                ? other
-                                                                : one)));
+                (node, replicas) -> {
+                    for (RaftGroupReport each : replicas) {
+                        RaftGroupReport known = groups.get(each.id());
+                        boolean isBetter =
+                                known == null
+                                        || each.term() > known.term()
+                                        || each.term() == known.term()
+                                                && (each.leader() == node
+                                                        || !fromLeader.contains(each.id())
+                                                                && each.end() > known.end());
+                        if (isBetter && knowsVoters(node, each)) {
+                            groups.put(each.id(), each);
+                            if (each.leader() == node) {
+                                fromLeader.add(each.id());
+                            } else {
+                                fromLeader.remove(each.id());
+                            }
+                        }
+                    }
+                });
+        for (DataGroup group : intent.values()) {
+            if (group.isActive()) {
+                groups.computeIfAbsent(
+                        group.id(),
+                        id ->
+                                new RaftGroupReport(
+                                        id, GroupInfo.of(id).name(), 0, -1, group.hosts(), -1, 0));
+            }
+        }
         return groups;
     }
 
-    private static boolean isMoreAuthoritative(
-            int node, RaftGroupReport reported, RaftGroupReport known) {
-        return reported.term() > known.term()
-                || reported.term() == known.term() && reported.leader() == node;
+    /// A replica that is catching up or about to be deleted has the voters of some earlier time.
+    private boolean knowsVoters(int node, RaftGroupReport replica) {
+        if (!isPlacedPerGroup() || !replica.isDataGroup()) {
+            return true;
+        }
+        DataGroup group = intent.get(replica.id());
+        return group != null
+                && group.isActive()
+                && (!group.isAdopted() || replica.leader() == node || group.hosts().contains(node));
+    }
+
+    /// Whether a data group has the replication factor 1. It has two voters for a moment when it moves.
+    public boolean hasFactorOne(RaftGroupReport group) {
+        DataGroup wanted = intent.get(group.id());
+        return wanted != null && wanted.factor() == 1;
+    }
+
+    /// Whether the group is a data group that depends on a single node.
+    public boolean isUnreplicated(RaftGroupReport group) {
+        return group.isDataGroup() && (group.voters().size() == 1 || hasFactorOne(group));
+    }
+
+    /// Returns the ids of the unreplicated groups that cannot continue without the node.
+    public List<Integer> groupsOnlyOn(int node) {
+        return groups().values().stream()
+                .filter(group -> isUnreplicated(group) && mayVote(node, group))
+                .map(RaftGroupReport::id)
+                .toList();
+    }
+
+    /// Whether the node is a voter of the group, or may become one at any moment.
+    public boolean mayVote(int node, RaftGroupReport group) {
+        DataGroup wanted = intent.get(group.id());
+        return group.voters().contains(node) || wanted != null && wanted.hosts().contains(node);
+    }
+
+    public List<Integer> inSyncVoters(RaftGroupReport group) {
+        return group.voters().stream().filter(voter -> isInSync(voter, group)).toList();
+    }
+
+    /// Whether fewer voters are in sync than the group should have in this cluster.
+    public boolean isUnderReplicated(RaftGroupReport group) {
+        DataGroup wanted = intent.get(group.id());
+        List<Integer> expected =
+                wanted != null && wanted.isAdopted() ? wanted.replicas() : group.voters();
+        return inSyncVoters(group).size() < expected.size();
     }
 
     /// Returns the number of entries that the node has not applied yet, summed over all groups.
@@ -202,7 +300,13 @@ public record ClusterStatusSnapshot(
         boolean complete = reports.keySet().containsAll(names.keySet());
         boolean fullyRedundant =
                 names.size() <= 2 && !quorum.hasRemovedVoter() || quorum.faultTolerance() > 0;
-        return complete && fullyRedundant && impairments.isEmpty() ? State.HEALTHY : State.DEGRADED;
+        boolean lacksReplicas =
+                isPlacedPerGroup()
+                        && groups().values().stream()
+                                .anyMatch(group -> group.isDataGroup() && isUnderReplicated(group));
+        return complete && fullyRedundant && !lacksReplicas && impairments.isEmpty()
+                ? State.HEALTHY
+                : State.DEGRADED;
     }
 
     /// Whether all shared groups keep their quorum without the node.

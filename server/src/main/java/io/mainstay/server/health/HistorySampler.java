@@ -58,6 +58,7 @@ public final class HistorySampler implements AutoCloseable {
     private final TreeSet<String> downGroups = new TreeSet<>();
     private final ProtectionEventReporter protection;
     private final LostServiceTracker lostServices;
+    private final ReplicationMonitor replication;
     private int protectedScopes;
     private final Threads.Handle task;
     private Counters lastCounters;
@@ -84,6 +85,7 @@ public final class HistorySampler implements AutoCloseable {
         this.clients = messaging.clients();
         this.traffic = messaging.traffic();
         this.alarm = alarm;
+        this.replication = core.services().get(ReplicationMonitor.class);
         this.lostServices = new LostServiceTracker(registry);
         this.registryEvents =
                 new RegistryEventReporter(
@@ -127,7 +129,12 @@ public final class HistorySampler implements AutoCloseable {
     }
 
     private void checkGroups() {
-        for (RaftGroup group : groups.hosted()) {
+        List<RaftGroup> inUse =
+                groups.hosted().stream()
+                        .filter(group -> !replication.isInTransit(groups.nodeId(), group.id()))
+                        .toList();
+        downGroups.retainAll(inUse.stream().map(RaftGroup::name).toList());
+        for (RaftGroup group : inUse) {
             RaftGroup.Role role = group.status().role();
             if (!role.hasLeader() && downGroups.add(group.name())) {
                 history.recordEvent(

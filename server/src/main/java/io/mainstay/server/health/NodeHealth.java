@@ -42,6 +42,7 @@ public record NodeHealth(
         ServiceRegistry registry,
         ResourceAlarm alarm,
         VitalsMonitor vitals,
+        ReplicationMonitor replication,
         boolean callsPaused,
         Supplier<String> clocks,
         Supplier<String> backupFailure,
@@ -57,6 +58,9 @@ public record NodeHealth(
                     "node-impaired",
                     "outgoing-calls-paused",
                     "no-majority",
+                    "groups-offline",
+                    "under-replicated",
+                    "data-lost",
                     "clocks-differ",
                     "backup-failed",
                     "link-certificate-ends");
@@ -80,6 +84,9 @@ public record NodeHealth(
         checkJournal(problems);
         checkGroups(problems);
         checkNodes(problems);
+        if (problems.stream().noneMatch(problem -> problem.code().equals("no-majority"))) {
+            problems.addAll(replication.problems());
+        }
         checkClocks(problems);
         checkResources(problems);
         checkImpairedNodes(problems);
@@ -107,8 +114,13 @@ public record NodeHealth(
         List<RaftGroup> recovering = new ArrayList<>();
         for (RaftGroup group : groups.hosted()) {
             RaftGroup.GroupStatus status = group.status();
-            if (status.role() != RaftGroup.Role.FENCED && lacksMajority(status.voters())) {
-                halted = true;
+            boolean isFenced = status.role() == RaftGroup.Role.FENCED;
+            if (group.isRemoved()
+                    || !isFenced && replication.isInTransit(groups.nodeId(), group.id())) {
+                continue;
+            }
+            if (!isFenced && lacksMajority(status.voters())) {
+                halted |= !replication.covers(group.id());
             } else if (!status.role().hasLeader()) {
                 (group.isPermanentlyFenced() ? permanent : recovering).add(group);
             }

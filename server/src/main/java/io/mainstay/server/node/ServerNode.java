@@ -22,11 +22,13 @@ import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.ImpairmentFailover;
 import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.cluster.VitalsMonitor;
+import io.mainstay.kernel.controller.PlacementService;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.placement.DataGroupsMachine;
+import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.messaging.api.MessageSpanFactory;
-import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.PublishAlarm;
 import io.mainstay.messaging.service.MessagingTotals;
 import io.mainstay.platform.Clock;
@@ -39,9 +41,9 @@ import io.mainstay.server.config.TlsFileValidator;
 import io.mainstay.server.controller.ClusterAdminService;
 import io.mainstay.server.controller.LocalReplicaManager;
 import io.mainstay.server.controller.ReplacementReconciler;
-import io.mainstay.server.controller.SingleReplicaQueues;
 import io.mainstay.server.health.ClockSkewMonitor;
 import io.mainstay.server.health.ClusterStatusCollector;
+import io.mainstay.server.health.GroupContents;
 import io.mainstay.server.health.HistorySampler;
 import io.mainstay.server.health.JvmMemoryProbe;
 import io.mainstay.server.health.MemoryAlarm;
@@ -51,6 +53,7 @@ import io.mainstay.server.health.NodeMetrics;
 import io.mainstay.server.health.NodeOverview;
 import io.mainstay.server.health.NodeStatusProvider;
 import io.mainstay.server.health.ProcessProbe;
+import io.mainstay.server.health.ReplicationMonitor;
 import io.mainstay.server.health.ResourceAlarm;
 import io.mainstay.server.history.NodeHistory;
 import io.mainstay.server.trace.NodeTracing;
@@ -61,12 +64,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -179,6 +180,14 @@ public final class ServerNode implements StartedNode {
         metrics.registerAlarm(alarm);
         VitalsMonitor vitals = startVitalsMonitor(core, alarm);
         NodeServices services = core.services();
+        ReplicationMonitor replication =
+                new ReplicationMonitor(
+                        services.get(GroupDirectory.class),
+                        services.get(DataGroupsMachine.class)::view,
+                        node -> node == core.groups().nodeId() || core.cluster().isReachable(node),
+                        GroupContents.of(services));
+        services.register(ReplicationMonitor.class, replication);
+        replication.registerMetrics(metrics);
         NodeHistory history = NodeHistory.open(core.platform().disk(), core.platform().clock());
         parts.add(history);
         HistorySampler sampler =
@@ -203,7 +212,8 @@ public final class ServerNode implements StartedNode {
                                         core.platform().disk(),
                                         core.journal(),
                                         config.values().isOn("cluster.replicas")),
-                        vitals::impairedNodes);
+                        vitals::impairedNodes,
+                        replication::intent);
         ClockSkewMonitor clockSkew = new ClockSkewMonitor(core.cluster(), collector);
         parts.add(
                 core.platform()
@@ -326,10 +336,7 @@ public final class ServerNode implements StartedNode {
             NodeConfig config, NodeCore core, ClusterStatusCollector collector) {
         NodeServices services = core.services();
         PlacementMachine placement = services.get(PlacementMachine.class);
-        IntFunction<List<String>> singleReplicaQueues =
-                node ->
-                        SingleReplicaQueues.namesOn(
-                                services.get(Messaging.class).topology().view(), node);
+        GroupContents contents = GroupContents.of(services);
         services.register(
                 ClusterAdmin.class,
                 new ClusterAdminService(
@@ -339,13 +346,15 @@ public final class ServerNode implements StartedNode {
                         collector,
                         NodeCore.peerAddress(config),
                         !config.isExposed(),
-                        singleReplicaQueues));
+                        contents,
+                        services.get(GroupDirectory.class),
+                        services.get(PlacementService.class)));
         ReplacementReconciler replacements =
                 new ReplacementReconciler(
                         core.cluster(),
                         core.groups(),
                         collector,
-                        singleReplicaQueues,
+                        contents,
                         new LocalReplicaManager(
                                 core.cluster(),
                                 core.groups(),
@@ -396,6 +405,7 @@ public final class ServerNode implements StartedNode {
                 core.services().get(ServiceRegistry.class),
                 alarm,
                 vitals,
+                core.services().get(ReplicationMonitor.class),
                 config.values().isOn("transactions.pause-outgoing-calls"),
                 clockSkew,
                 backupFailure,

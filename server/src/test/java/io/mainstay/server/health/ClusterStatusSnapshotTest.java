@@ -76,7 +76,8 @@ class ClusterStatusSnapshotTest {
     void anyOfThreeNodesCanStopWhileAllAreUp() {
         ClusterStatusSnapshot three = snapshot(3, List.of(1, 2, 3), 1, 2, 3);
         assertThat(List.of(1, 2, 3)).allMatch(three::canStop);
-        assertThat(three.messages().stopMessage(1)).contains("Its queues are unavailable");
+        assertThat(three.messages().stopMessage(1))
+                .contains("Its unreplicated queues and topics are unavailable");
         assertThat(three.messages().stopMessage(2)).doesNotContain("queues");
         assertThat(three.messages().summary()).startsWith("Any one node may be lost");
         ClusterStatusSnapshot two = snapshot(3, List.of(1, 2, 3), 1, 3);
@@ -194,19 +195,18 @@ class ClusterStatusSnapshotTest {
     @Test
     void nodeCanBeRemovedIfQuorumRemains() {
         ClusterStatusSnapshot three = snapshot(3, List.of(1, 2, 3), 1, 2, 3);
-        NodeRemovalPlan second =
-                NodeRemovalPlan.of(three, 2, List.of(), nodes -> nodes < 3 ? 1 : 3);
+        NodeRemovalPlan second = NodeRemovalPlan.immediate(three, 2, _ -> List.of());
         assertThat(second.problem()).isEmpty();
         assertThat(second.losesData()).isFalse();
         assertThat(second.steps())
                 .anyMatch(step -> step.contains("of the 2 remaining nodes, 1 is a voter"));
-        assertThat(NodeRemovalPlan.of(three, 1, List.of(), nodes -> 1).losesData()).isTrue();
+        assertThat(NodeRemovalPlan.immediate(three, 1, _ -> List.of()).losesData()).isTrue();
         ClusterStatusSnapshot lost = snapshot(3, List.of(1, 2, 3), 2, 3);
-        assertThat(NodeRemovalPlan.of(lost, 1, List.of(), nodes -> 1).losesData()).isTrue();
-        assertThat(NodeRemovalPlan.of(lost, 2, List.of(), nodes -> 1).problem())
+        assertThat(NodeRemovalPlan.immediate(lost, 1, _ -> List.of()).losesData()).isTrue();
+        assertThat(NodeRemovalPlan.immediate(lost, 2, _ -> List.of()).problem())
                 .contains("n1 is unreachable");
         assertThat(
-                        NodeRemovalPlan.of(snapshot(2, List.of(1), 1, 2), 1, List.of(), nodes -> 1)
+                        NodeRemovalPlan.immediate(snapshot(2, List.of(1), 1, 2), 1, _ -> List.of())
                                 .problem())
                 .contains("it is the only voter");
     }

@@ -12,6 +12,7 @@ import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinators;
 
+import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -57,6 +58,11 @@ public final class TopicNamespaces {
     /// Returns the number of topics in all namespaces, including the internal ones.
     public int topicCount() {
         return cluster.topics.topics().all().size();
+    }
+
+    /// Returns the topics of all namespaces, including the internal ones.
+    public Collection<TopicView> allTopics() {
+        return cluster.topics.topics().all();
     }
 
     private TopicNamespace create(String namespace) {

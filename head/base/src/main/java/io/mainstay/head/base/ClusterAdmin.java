@@ -59,13 +59,16 @@ public interface ClusterAdmin {
     /// Reports whether a node can be removed permanently, and what the effect would be.
     ///
     /// @param node the node's name or id
-    CompletionStage<RemovalJson> planRemoval(String node);
+    /// @param evacuate see [#remove]
+    CompletionStage<RemovalJson> planRemoval(String node, boolean evacuate);
 
     /// Removes a node permanently, unless the remaining nodes would be unavailable without it.
     ///
     /// @param node the node's name or id
     /// @param allowDataLoss removes it even if it has the only replica of some data
-    CompletionStage<RemovedNodeJson> remove(String node, boolean allowDataLoss);
+    /// @param evacuate first moves the replicas of a running node to other nodes, if possible. The
+    ///     removal is then still pending in the response
+    CompletionStage<RemovedNodeJson> remove(String node, boolean allowDataLoss, boolean evacuate);
 
     /// Reports whether another node can replace this one, and what the effect would be.
     ///

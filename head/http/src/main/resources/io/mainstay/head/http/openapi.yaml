@@ -247,6 +247,10 @@ paths:
           in: query
           description: If `true`, removes the node even if it holds the only replica of some data.
           schema: { type: boolean, default: false }
+        - name: evacuate
+          in: query
+          description: If `true`, a running node stays until its replicas have moved, provided that the format level is 5 or higher and another node accepts replicas.
+          schema: { type: boolean, default: false }
       responses:
         "200":
           description: The removed node.
@@ -387,7 +391,7 @@ paths:
     put:
       tags: [cluster]
       operationId: keepCopies
-      summary: Cancels a move of replicas from this node, if the destination has not caught up yet. Requires the ADMIN role.
+      summary: Cancels a move of replicas from this node, and lets it host replicas again. Below format level 5 only until the destination has caught up. Requires the ADMIN role.
       responses:
         "200":
           description: The node number.
@@ -429,6 +433,11 @@ paths:
       tags: [cluster]
       operationId: removal
       summary: Returns the plan for permanently removing a node, without removing it. Requires the VIEWER role.
+      parameters:
+        - name: evacuate
+          in: query
+          description: If `true`, a running node stays until its replicas have moved, provided that the format level is 5 or higher and another node accepts replicas.
+          schema: { type: boolean, default: false }
       responses:
         "200":
           description: The plan.
@@ -3433,18 +3442,32 @@ components:
     Cluster:
       description: "The nodes and raft groups of the cluster, and the failures that it can tolerate."
       type: object
-      required: [cluster, state, verdict, clocks, zones, moving, movingFrom, format, nodes, groups]
+      required: [cluster, state, verdict, clocks, zones, moving, movingFrom, format, balanced, underReplicated, moves, nodes, groups]
       properties:
         cluster: { type: string, description: The cluster id. }
         state: { enum: [HEALTHY, DEGRADED, HALTED], description: "`DEGRADED`: everything works, but the cluster tolerates fewer failures than with all nodes up. `HALTED`: some writes are not possible." }
         verdict: { type: string, description: The failures that the cluster can currently tolerate. }
         clocks: { type: string, description: The clocks that differ by more than one second; empty if there are none. }
         zones: { type: string, description: Whether the cluster can tolerate the loss of a whole zone; empty if fewer than two zones are named. }
-        moving: { type: string, description: "Progress of a replica move that an operator started, with advice if it stalls; empty if no move is in progress." }
-        movingFrom: { type: integer, description: The source node of the replica move; 0 if there is none. }
+        moving: { type: string, description: "A summary of the replica moves, with advice if they stall; empty if no move is in progress." }
+        movingFrom: { type: integer, description: The source node of a move that an operator started; 0 if there is none. }
         format: { type: integer, description: The format level that the nodes write. See `mainstay cluster finalize`. }
+        balanced: { type: boolean, description: Whether no replica or leader of a data group is left to move. }
+        underReplicated: { type: integer, description: Number of under-replicated raft groups. }
+        moves: { type: array, items: { $ref: "#/components/schemas/GroupMove" } }
         nodes: { type: array, items: { $ref: "#/components/schemas/ClusterNode" } }
         groups: { type: array, items: { $ref: "#/components/schemas/ClusterGroup" } }
+    GroupMove:
+      description: A change of the nodes that host a data group.
+      type: object
+      required: [group, from, to, phase, bytes, percent]
+      properties:
+        group: { type: string }
+        from: { type: array, items: { type: integer }, description: The nodes that give up their replica. }
+        to: { type: array, items: { type: integer }, description: The nodes whose new replica is not a voter yet. }
+        phase: { enum: [copying, promoting, demoting, deleting], description: "The new replica copies the data and becomes a voter. Then the old one stops voting and is deleted." }
+        bytes: { type: integer, description: The size of one replica. }
+        percent: { type: integer, description: An estimate of how much the slowest new replica has copied. }
     ClusterNode:
       description: A node of the cluster. The fields from `address` on are absent if it has no membership record.
       type: object
@@ -3457,6 +3480,11 @@ components:
         leads: { type: integer, description: Number of raft groups that the node leads. }
         copies: { type: boolean, description: Whether the node has replicas of the data groups. }
         queueVotes: { type: integer, description: Number of data groups in which the node is a voter. }
+        bytes: { type: integer, description: "Size of the live messages and snapshots of the node's replicas. Absent while the node is down, and for other nodes below format level 5; so are the next two fields." }
+        writeBytesPerSecond: { type: integer, description: "Write rate of the node's replicas, averaged over about ten seconds." }
+        copiedBytes: { type: integer, description: "Bytes that new replicas received before they became voters, since the node started." }
+        freeBytes: { type: integer, description: Free disk space. Absent if unknown. }
+        busyPercent: { type: integer, description: The machine's load average as a percentage of its CPU count. Absent while the node is down. }
         behind: { type: integer, description: "Number of entries that the node has not applied yet, summed over all raft groups. Absent while the node is down." }
         clockMs: { type: integer, description: "How far the node's clock is ahead of the responding node's clock, in milliseconds." }
         mayStop: { type: boolean, description: Whether the other nodes can continue without this node. }
@@ -3464,19 +3492,25 @@ components:
         address: { type: string, description: The address for connections from other nodes. }
         clients: { type: object, additionalProperties: { type: string }, description: The addresses for client connections. }
         drained: { type: boolean, description: Whether the node leads no raft group until it restarts. }
-        leaving: { type: boolean, description: Whether the node is being replaced. }
+        leaving: { type: boolean, description: Whether the node is being replaced or removed. }
+        excluded: { type: boolean, description: Whether the node takes no data replicas because an operator moved them off it. }
         zone: { type: string }
         release: { type: string }
     ClusterGroup:
       description: "A raft group, as reported by all its replicas."
       type: object
-      required: [name, leader, voters, endOffset, behind]
+      required: [name, leader, voters, endOffset, behind, inSync, underReplicated]
       properties:
         name: { type: string }
         leader: { type: integer, description: The leader's node number; -1 if there is no leader. }
         voters: { type: array, items: { type: integer } }
         endOffset: { type: integer }
         behind: { type: object, additionalProperties: { type: integer }, description: "Number of entries that each replica has not applied yet, keyed by node number." }
+        inSync: { type: array, items: { type: integer }, description: The voters that are up and have caught up. }
+        underReplicated: { type: boolean, description: Whether fewer voters are in sync than the group should have in this cluster. }
+        factor: { type: integer, description: "The replication factor of a data group, from format level 5." }
+        bytes: { type: integer, description: The size of one replica. Absent if unknown. }
+        writeBytesPerSecond: { type: integer, description: "The write rate, averaged over about ten seconds. Absent if unknown." }
     MayStop:
       description: Whether a node can be stopped now without an outage.
       type: object
@@ -3519,12 +3553,13 @@ components:
         losesData: { type: boolean, description: Whether the node holds the only replica of some data. }
         steps: { type: array, items: { type: string } }
     RemovedNode:
-      description: A node that was removed.
+      description: A node that was removed, or is about to be.
       type: object
-      required: [node, name]
+      required: [node, name, pending]
       properties:
         node: { type: integer }
         name: { type: string }
+        pending: { type: boolean, description: Whether the node is still a member and must keep running until its replicas have moved. }
     Replacement:
       description: The plan for replacing a node.
       type: object
@@ -3577,7 +3612,7 @@ components:
         moves: { type: array, items: { $ref: "#/components/schemas/ReplicaMove" } }
         nodes: { type: array, items: { $ref: "#/components/schemas/NodeCapacity" } }
     ReplicaMove:
-      description: A move of data replicas between two nodes.
+      description: A move of data replicas between two nodes. The node number 0 stands for the nodes that the cluster chooses.
       type: object
       required: [from, fromName, to, toName, why, steps]
       properties:

@@ -12,5 +12,8 @@ public record ClusterJson(
         String moving,
         int movingFrom,
         int format,
+        boolean balanced,
+        int underReplicated,
+        List<GroupMoveJson> moves,
         List<ClusterNodeJson> nodes,
         List<ClusterGroupJson> groups) {}

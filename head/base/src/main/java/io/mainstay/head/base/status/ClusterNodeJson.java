@@ -12,7 +12,8 @@ import java.util.Map;
 /// @param behind number of entries that the node has not applied yet, summed over all raft groups.
 ///     Absent while the node is down
 /// @param drained whether the node leads no raft group until it restarts
-/// @param leaving whether the node is being replaced
+/// @param leaving whether the node is being replaced or removed
+/// @param excluded whether the operator has moved the data replicas off the node
 public record ClusterNodeJson(
         int node,
         String name,
@@ -21,6 +22,11 @@ public record ClusterNodeJson(
         int leads,
         boolean copies,
         long queueVotes,
+        @Nullable Long bytes,
+        @Nullable Long writeBytesPerSecond,
+        @Nullable Long copiedBytes,
+        @Nullable Long freeBytes,
+        @Nullable Integer busyPercent,
         @Nullable Long behind,
         @Nullable Long clockMs,
         boolean mayStop,
@@ -29,5 +35,6 @@ public record ClusterNodeJson(
         @Nullable Map<String, String> clients,
         @Nullable Boolean drained,
         @Nullable Boolean leaving,
+        @Nullable Boolean excluded,
         @Nullable String zone,
         @Nullable String release) {}

@@ -1,4 +1,4 @@
 package io.mainstay.head.base.status;
 
 /// A node that was removed.
-public record RemovedNodeJson(int node, String name) {}
+public record RemovedNodeJson(int node, String name, boolean pending) {}

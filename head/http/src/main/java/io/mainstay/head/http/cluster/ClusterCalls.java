@@ -81,13 +81,7 @@ final class ClusterCalls {
                         NODE + "/removal",
                         AdminPermission.MONITOR_CLUSTER,
                         ResponseType.of(RemovalJson.class),
-                        request ->
-                                withCluster(
-                                        request,
-                                        status ->
-                                                respond(
-                                                        request,
-                                                        status.planRemoval(request.pathParam(0))))),
+                        this::planRemoval),
                 new AdminRoute(
                         HttpMethod.POST,
                         PATH + "/invitations",
@@ -330,7 +324,15 @@ final class ClusterCalls {
                                         warning.fix()));
     }
 
+    private void planRemoval(AdminRequest request) throws BadRequestException {
+        boolean evacuate = request.queryFlag("evacuate");
+        withCluster(
+                request,
+                status -> respond(request, status.planRemoval(request.pathParam(0), evacuate)));
+    }
+
     private void remove(AdminRequest request) throws BadRequestException {
+        boolean evacuate = request.queryFlag("evacuate");
         boolean loseData = request.query("lose-data", "false").equals("true");
         withCluster(
                 request,
@@ -338,7 +340,7 @@ final class ClusterCalls {
                         respondAudited(
                                 request,
                                 "removal of node " + request.pathParam(0),
-                                () -> status.remove(request.pathParam(0), loseData)));
+                                () -> status.remove(request.pathParam(0), loseData, evacuate)));
     }
 
     private void invite(AdminRequest request) {

@@ -1,0 +1,67 @@
+package io.mainstay.server.controller;
+
+import io.mainstay.server.health.ClusterStatusSnapshot;
+import io.mainstay.server.health.GroupContents;
+import io.mainstay.server.health.RaftGroupReport;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// The data that is lost when a node leaves the cluster.
+///
+/// @param messages describe it to the operator; empty if nothing is lost
+record DataLoss(List<String> messages) {
+    static final DataLoss NONE = new DataLoss(List.of());
+
+    /// Returns the loss if no replica moves off the node first. A group counts even if it seems
+    /// empty, because a client may be creating a queue in it.
+    static DataLoss withoutMoves(ClusterStatusSnapshot now, int node, GroupContents contents) {
+        List<Integer> groups = now.groupsOnlyOn(node);
+        List<String> names = new ArrayList<>(contents.pinnedTo(node));
+        names.addAll(contents.in(groups));
+        List<String> messages = describe(names);
+        if (!groups.isEmpty()) {
+            messages.add(
+                    "Data groups that are on no other node will be lost, with all their contents: %s."
+                            .formatted(GroupContents.abbreviate(groups)));
+        } else if (!now.reports().containsKey(node)
+                && now.groups().values().stream().noneMatch(RaftGroupReport::isDataGroup)) {
+            // If no node reports a data group, the data groups are on the unreachable node.
+            messages.add(
+                    "The data of its queues, topics and transactions is on no other node and will be lost.");
+        }
+        return new DataLoss(messages);
+    }
+
+    /// Returns the loss if the node stays until its data groups have moved.
+    static DataLoss afterMoves(ClusterStatusSnapshot now, int node, GroupContents contents) {
+        List<String> messages = describe(contents.pinnedTo(node));
+        if (!messages.isEmpty() && now.isPlacedPerGroup() && !now.groupsOnlyOn(node).isEmpty()) {
+            messages.add(
+                    "If it fails before its other single-replica queues and partitions have moved, they are lost too.");
+        }
+        return new DataLoss(messages);
+    }
+
+    private static List<String> describe(List<String> names) {
+        List<String> messages = new ArrayList<>();
+        if (!names.isEmpty()) {
+            messages.add(
+                    "Messages that have their only replica on that node will be lost: %s."
+                            .formatted(GroupContents.abbreviate(names)));
+        }
+        return messages;
+    }
+
+    boolean isAny() {
+        return !messages.isEmpty();
+    }
+
+    /// @throws IllegalStateException with a user-facing message if data would be lost without consent
+    void requireAccepted(boolean isAccepted) {
+        if (isAny() && !isAccepted) {
+            throw new IllegalStateException(
+                    String.join(" ", messages) + " Pass --lose-data to accept the loss.");
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package io.mainstay.server.health;
+
+import io.mainstay.common.NodeServices;
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.messaging.api.Messaging;
+import io.mainstay.topics.namespace.TopicNamespaces;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Names the queues and topics that are stored in raft groups.
+@FunctionalInterface
+public interface GroupContents {
+    int MAX_LISTED = 5;
+
+    /// Returns entries such as `queue orders`. A topic counts if any of its partitions does.
+    List<String> in(Collection<Integer> groups);
+
+    /// Returns the queues in a node's own `single` group, which cannot move to another node.
+    default List<String> pinnedTo(int node) {
+        return in(List.of(GroupKind.SINGLE.id(node)));
+    }
+
+    static GroupContents of(NodeServices services) {
+        return groups -> {
+            Stream<String> queues =
+                    services.get(Messaging.class).topology().view().vhosts().stream()
+                            .flatMap(vhost -> vhost.queues().stream())
+                            .filter(queue -> groups.contains(queue.group()))
+                            .map(queue -> "queue " + queue.name());
+            Stream<String> topics =
+                    services.get(TopicNamespaces.class).allTopics().stream()
+                            .filter(topic -> !Collections.disjoint(groups, topic.raftGroups()))
+                            .map(topic -> "topic " + topic.name());
+            return Stream.concat(queues, topics).toList();
+        };
+    }
+
+    /// Joins the first few entries for a message.
+    static String abbreviate(List<?> all) {
+        return all.stream().limit(MAX_LISTED).map(String::valueOf).collect(Collectors.joining(", "))
+                + (all.size() > MAX_LISTED
+                        ? " and %d more".formatted(all.size() - MAX_LISTED)
+                        : "");
+    }
+}

@@ -1,0 +1,152 @@
+package io.mainstay.server.health;
+
+import io.mainstay.common.MetricRegistry;
+import io.mainstay.common.MetricRegistry.Metric;
+import io.mainstay.head.base.status.ProblemJson;
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.placement.DataGroup;
+import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.kernel.placement.GroupDirectory;
+import io.mainstay.kernel.placement.GroupState;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/// Compares the intended placement of all data groups with their reported state, for health checks
+/// and metrics. Thread-safe; calls no other node.
+///
+/// @param isUp whether a node is this one or reachable
+public record ReplicationMonitor(
+        GroupDirectory directory,
+        Supplier<DataGroups> dataGroups,
+        IntPredicate isUp,
+        GroupContents contents) {
+
+    /// See [ClusterStatusSnapshot#intent].
+    public Map<Integer, DataGroup> intent() {
+        return directory.isShared() ? dataGroups.get().byId() : Map.of();
+    }
+
+    /// Whether this monitor checks the group's quorum. If not, only a local replica can tell.
+    boolean covers(int group) {
+        DataGroup wanted = intent().get(group);
+        return wanted != null && wanted.isAdopted();
+    }
+
+    /// Whether a node's replica is still being filled or about to be deleted, so that no client
+    /// depends on it.
+    boolean isInTransit(int node, int group) {
+        DataGroup wanted = intent().get(group);
+        return wanted != null
+                && wanted.isAdopted()
+                && !(wanted.isActive()
+                        && wanted.replicas().contains(node)
+                        && wanted.hosts().contains(node));
+    }
+
+    private List<Integer> activeGroups(Predicate<DataGroup> condition) {
+        return intent().values().stream()
+                .filter(group -> group.isActive() && group.isAdopted() && condition.test(group))
+                .map(DataGroup::id)
+                .toList();
+    }
+
+    private boolean isUnderReplicated(DataGroup group) {
+        GroupState state = directory.group(group.id());
+        long inSync =
+                state == null || state.leader() < 0
+                        ? countUp(group.hosts())
+                        : state.inSync().size();
+        return inSync < group.replicas().size();
+    }
+
+    private boolean isOffline(DataGroup group) {
+        GroupState state = directory.group(group.id());
+        List<Integer> voters = state == null || state.leader() < 0 ? group.hosts() : state.voters();
+        return countUp(voters) <= voters.size() / 2;
+    }
+
+    private long countUp(List<Integer> nodes) {
+        return nodes.stream().filter(isUp::test).count();
+    }
+
+    List<ProblemJson> problems() {
+        List<ProblemJson> problems = new ArrayList<>();
+        List<Integer> offline = activeGroups(this::isOffline);
+        if (!offline.isEmpty()) {
+            problems.add(
+                    new ProblemJson(
+                            "groups-offline",
+                            "Data groups have no quorum, so their queues, partitions and transactions are unavailable: "
+                                    + GroupContents.abbreviate(offline),
+                            "Start the nodes that are down. 'mainstay cluster status --groups' shows the nodes of each group."));
+        }
+        List<Integer> weak = activeGroups(group -> isUnderReplicated(group) && !isOffline(group));
+        if (!weak.isEmpty()) {
+            problems.add(
+                    new ProblemJson(
+                            "under-replicated",
+                            "Data groups have fewer in-sync replicas than they should: "
+                                    + GroupContents.abbreviate(weak),
+                            "Start or replace the nodes that are down. 'mainstay cluster status' shows the replicas that are being rebuilt."));
+        }
+        List<Integer> lostGroups =
+                intent().values().stream()
+                        .filter(group -> group.state() == DataGroup.State.LOST)
+                        .map(DataGroup::id)
+                        .toList();
+        List<String> lost = lostGroups.isEmpty() ? List.of() : contents.in(lostGroups);
+        if (!lost.isEmpty()) {
+            problems.add(
+                    new ProblemJson(
+                            "data-lost",
+                            "Queues or partitions were lost with a removed node: "
+                                    + GroupContents.abbreviate(lost),
+                            "Delete these queues and topics, and create them again."));
+        }
+        return problems;
+    }
+
+    public void registerMetrics(MetricRegistry metrics) {
+        metrics.gauge(
+                Metric.of("mainstay.cluster.groups", "Number of data groups in the cluster"),
+                () -> dataGroups.get().ids().size());
+        metrics.gauge(
+                Metric.of(
+                        "mainstay.cluster.groups.under.replicated",
+                        "Number of data groups with fewer in-sync replicas than they should have"),
+                () -> activeGroups(this::isUnderReplicated).size());
+        metrics.gauge(
+                Metric.of(
+                        "mainstay.cluster.groups.offline",
+                        "Number of data groups without a reachable majority"),
+                () -> activeGroups(this::isOffline).size());
+        metrics.gauge(
+                Metric.of(
+                        "mainstay.cluster.groups.moving",
+                        "Number of data groups whose replicas are moving"),
+                () -> activeGroups(DataGroup::moving).size());
+        metrics.gauge(
+                Metric.of("mainstay.replicas", "Number of data groups with a replica on this node"),
+                () ->
+                        directory.localReport().replicas().stream()
+                                .filter(replica -> GroupKind.DATA.has(replica.group()))
+                                .count());
+        metrics.gauge(
+                Metric.of(
+                                "mainstay.replicas.size",
+                                "Size of the live messages and snapshots of this node's replicas")
+                        .withUnit("bytes"),
+                () -> directory.localReport().bytes());
+        metrics.counter(
+                Metric.of(
+                                "mainstay.replicas.copied",
+                                "Bytes that new replicas on this node received before they became voters")
+                        .withUnit("bytes"),
+                () -> directory.localReport().copiedBytes());
+    }
+}
