@@ -43,7 +43,8 @@ class FiveNodesTest {
             NodeProcess two = cluster.nodes().get(1);
             NodeProcess three = cluster.nodes().get(2);
             NodeProcess four = cluster.join("four");
-            NodeProcess five = cluster.join("five");
+            NodeProcess five = cluster.join("five", "cluster.replicas=false");
+            cluster.awaitBalanced();
             awaitStatus(one, "or two if one of them has no data replicas.");
             try (RollingDeploymentLoad load =
                             new RollingDeploymentLoad("SHOP", List.of(one, three, four));

@@ -17,6 +17,24 @@ class NodesPageTest {
     @TempDir Path directory;
 
     @Test
+    void movesAndUnderReplicatedGroupsAreShown() throws Exception {
+        try (HeadlessBrowser browser = HeadlessBrowser.open();
+                var cluster =
+                        TestCluster.embedded(directory, 3, "cluster.copy-bytes-per-second=1MiB")) {
+            cluster.awaitBalanced();
+            new QueueBacklog(cluster.node(1).amqpPort()).close();
+            browser.navigate(cluster.node(1).httpUrl());
+            browser.click("Nodes");
+            browser.awaitText(".nodes td", "MiB");
+            cluster.growTo(5);
+            browser.awaitText(".moves td", "copying");
+            cluster.stop(3);
+            browser.awaitText(".groups .warn", "only 2 in sync");
+            assertThat(browser.errors()).isEmpty();
+        }
+    }
+
+    @Test
     void nodesAreDrainedBalancedReplacedAndRemoved() throws Exception {
         try (HeadlessBrowser browser = HeadlessBrowser.open();
                 ThreeNodeCluster cluster = new ThreeNodeCluster(directory)) {
@@ -35,6 +53,7 @@ class NodesPageTest {
             browser.awaitNoText("dialog", "Measuring the load");
             browser.click("Cancel");
 
+            cluster.awaitBalanced();
             browser.click("Move replicas\u2026");
             browser.awaitText("dialog", "No replicas need to move.");
             browser.click("Cancel");
@@ -43,14 +62,14 @@ class NodesPageTest {
             browser.awaitText("dialog li", "A new machine joins");
             browser.click("Replace");
             browser.awaitText(".told", "mainstay start --join");
-            browser.awaitText(".nodes .tag", "being replaced");
-            browser.clickByLabel("Cancel replacement of three");
-            browser.awaitText(".told", " was cancelled.");
+            browser.awaitText(".nodes .tag", "leaving");
+            browser.clickByLabel("Keep three");
+            browser.awaitText(".told", " stays in the cluster.");
 
             browser.clickByLabel("Remove three");
             browser.awaitText("dialog li", "Its process exits");
             browser.click("Remove");
-            browser.awaitText(".told", " was removed from the cluster.");
+            browser.awaitText(".told", " will be removed when its replicas have moved.");
             browser.awaitNoText(".nodes .name", "three");
             assertThat(browser.errors()).isEmpty();
         }

@@ -1,5 +1,7 @@
 package io.mainstay.it.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
@@ -9,6 +11,8 @@ import io.mainstay.testkit.Conditions;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.Random;
 
 /// A backlog of messages in many queues, large enough that replicating it takes a while.
 final class QueueBacklog implements AutoCloseable {
@@ -16,6 +20,7 @@ final class QueueBacklog implements AutoCloseable {
     private static final int QUEUES = 24;
     private static final int MESSAGES = 32;
     private static final int BYTES = 64 << 10;
+    static final long TOTAL_BYTES = (long) QUEUES * MESSAGES * BYTES;
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
     private final Connection connection;
@@ -32,12 +37,15 @@ final class QueueBacklog implements AutoCloseable {
         connection = factory.newConnection();
         channel = connection.createChannel();
         channel.confirmSelect();
-        byte[] body = new byte[BYTES];
+
         for (int queue = 0; queue < QUEUES; queue++) {
             channel.queueDeclare(name(queue), true, false, false, null);
             for (int message = 0; message < MESSAGES; message++) {
                 channel.basicPublish(
-                        "", name(queue), MessageProperties.MINIMAL_PERSISTENT_BASIC, body);
+                        "",
+                        name(queue),
+                        MessageProperties.MINIMAL_PERSISTENT_BASIC,
+                        body(queue, message));
             }
             channel.waitForConfirmsOrDie(TIMEOUT.toMillis());
         }
@@ -45,6 +53,27 @@ final class QueueBacklog implements AutoCloseable {
 
     private static String name(int queue) {
         return "ballast-" + queue;
+    }
+
+    private static byte[] body(int queue, int message) {
+        byte[] body = new byte[BYTES];
+        new Random((long) queue * MESSAGES + message).nextBytes(body);
+        return body;
+    }
+
+    /// Consumes the backlog, and checks the order and content of its messages.
+    void consumeAll() throws IOException {
+        awaitAllMessages();
+        for (int queue = 0; queue < QUEUES; queue++) {
+            for (int message = 0; message < MESSAGES; message++) {
+                assertThat(
+                                Arrays.mismatch(
+                                        channel.basicGet(name(queue), false).getBody(),
+                                        body(queue, message)))
+                        .as("first wrong byte of message %d in %s", message, name(queue))
+                        .isEqualTo(-1);
+            }
+        }
     }
 
     /// Waits until every queue has all its messages.

@@ -1,82 +1,135 @@
 package io.mainstay.it.cluster;
 
+import static io.mainstay.it.cluster.TestCluster.perNode;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mainstay.cli.CliJson;
+import io.mainstay.it.CliRunner;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.JoinSettings;
 import io.mainstay.testkit.NodeProcess;
-import io.mainstay.testkit.ReservedPorts;
 import io.mainstay.testkit.TestHttp;
 
-import org.junit.jupiter.api.AfterEach;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
-/// Only three nodes store queues, however quickly the others join and when one is replaced.
+/// Runs the cluster commands on six nodes that hold topics with one, three and five replicas, until
+/// two nodes are left.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 @ExtendWith(ClusterPermit.class)
 class SixNodesTest {
-
-    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    private static final int PARTITIONS = 12;
+    private static final List<Integer> FACTORS = List.of(1, 3, 5);
 
     @TempDir Path directory;
 
-    private final List<NodeProcess> nodes = new ArrayList<>();
-
-    @AfterEach
-    void stop() {
-        nodes.forEach(NodeProcess::kill);
-    }
-
     @Test
-    void spareNodesStayEmptyAndOnlyOneReplacesANode() throws Exception {
-        String seed = "127.0.0.1:" + ReservedPorts.reserve();
-        for (int number = 1; number <= 6; number++) {
-            List<String> settings = new ArrayList<>(List.of("node.id=n" + number));
-            if (number > 1) {
-                settings.add("peer.port=" + ReservedPorts.reserve());
-                settings.addAll(List.of(JoinSettings.request(nodes.getFirst(), seed)));
-            }
-            nodes.add(
-                    NodeProcess.start(
-                            directory.resolve("n" + number), settings.toArray(String[]::new)));
+    void nodesLeaveWithoutSilentlyDroppingAnOnlyReplica() throws Exception {
+        try (TestCluster<NodeProcess> cluster =
+                        TestCluster.processes(directory, 6, "cluster.min-replication-factor=1");
+                Admin admin = Admin.create(config(cluster))) {
+            assertThat(perNode(cluster.awaitBalanced(), "queueVotes")).doesNotContain(0L);
+            createTopics(cluster, admin);
+            cluster.awaitBalanced();
+            assertThat(cluster.cli("may-stop n6")).contains("unavailable until it is back");
+            assertNeedsConsent(cluster, "remove n6 --now --yes");
+            assertThat(cluster.call("DELETE", "/nodes/n6", "").status()).isEqualTo(409);
+            cluster.cli("drain n6");
+
+            cluster.cli("replace n6 --yes");
+            cluster.awaitBalanced();
+            assertThat(cluster.tryCli("move-replicas n5 --yes").err())
+                    .contains("need 5 other nodes");
+            assertThat(cluster.cli("remove n5 --yes"))
+                    .contains("Too few nodes remain for 5 replicas");
+            cluster.awaitBalanced();
+            assertComplete(admin, FACTORS);
+
+            cluster.stop(4);
+            awaitProblems(cluster, "groups-offline", "under-replicated");
+            assertNeedsConsent(cluster, "remove n4 --yes");
+            assertNeedsConsent(cluster, "replace n4 --yes");
+            cluster.cli("remove n4 --yes --lose-data");
+            cluster.awaitBalanced();
+            awaitProblems(cluster, "data-lost", "topic factor-1");
+            admin.deleteTopics(List.of("factor-1")).all().get();
+            Conditions.await(
+                    "no lost data",
+                    Workload.DEADLINE,
+                    () -> !health(cluster).contains("data-lost"));
+
+            cluster.cli("remove n3 --yes");
+            cluster.awaitBalanced();
+            assertComplete(admin, List.of(3, 5));
         }
-        awaitHealthy();
-        assertThat(nodesWithReplicas()).containsExactly("n1", "n2", "n3");
-
-        String replace = nodes.getFirst().httpUrl() + "/api/v1/cluster/nodes/n2/replaced";
-        assertThat(TestHttp.call("PUT", replace, "{}").status()).isEqualTo(200);
-        Conditions.await("the end of n2", TIMEOUT, () -> !nodes.get(1).process().isAlive());
-        awaitHealthy();
-
-        assertThat(nodesWithReplicas()).containsExactly("n1", "n3", "n4");
-        assertThat(nodes.get(4).process().log()).doesNotContain("acquiring them on this node");
-        assertThat(nodes.get(5).process().log()).doesNotContain("acquiring them on this node");
     }
 
-    private void awaitHealthy() {
+    private static Map<String, Object> config(TestCluster<?> cluster) {
+        return Map.of("bootstrap.servers", "127.0.0.1:" + cluster.node(1).kafkaPort());
+    }
+
+    /// Writes one record to each partition.
+    private static void createTopics(TestCluster<?> cluster, Admin admin) throws Exception {
+        try (var producer =
+                new KafkaProducer<>(
+                        config(cluster), new StringSerializer(), new StringSerializer())) {
+            for (int factor : FACTORS) {
+                admin.createTopics(
+                                List.of(
+                                        new NewTopic(
+                                                "factor-" + factor, PARTITIONS, (short) factor)))
+                        .all()
+                        .get();
+                for (int partition = 0; partition < PARTITIONS; partition++) {
+                    producer.send(
+                                    new ProducerRecord<>(
+                                            "factor-" + factor, partition, "key", "value"))
+                            .get();
+                }
+            }
+        }
+    }
+
+    private static void assertComplete(Admin admin, List<Integer> factors) throws Exception {
+        Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
+        for (int factor : factors) {
+            for (int partition = 0; partition < PARTITIONS; partition++) {
+                ends.put(new TopicPartition("factor-" + factor, partition), OffsetSpec.latest());
+            }
+        }
+        assertThat(admin.listOffsets(ends).all().get().values())
+                .hasSize(ends.size())
+                .allMatch(end -> end.offset() == 1);
+    }
+
+    private static void assertNeedsConsent(TestCluster<?> cluster, String command) {
+        CliRunner.Result result = cluster.tryCli(command);
+        assertThat(result.err()).contains("--lose-data");
+        assertThat(result.out()).contains("topic factor-1").doesNotContain("factor-3");
+    }
+
+    private static String health(TestCluster<?> cluster) throws Exception {
+        return TestHttp.get(cluster.node(1).httpUrl() + "/api/v1/overview").body();
+    }
+
+    private static void awaitProblems(TestCluster<?> cluster, String... texts) {
         Conditions.await(
-                "a healthy cluster",
-                TIMEOUT,
-                () -> "HEALTHY".equals(CliJson.member(cluster(), "state")));
-    }
-
-    private List<Object> nodesWithReplicas() throws Exception {
-        return CliJson.list(cluster(), "nodes").stream()
-                .filter(node -> Boolean.TRUE.equals(CliJson.member(node, "copies")))
-                .map(node -> (Object) CliJson.member(node, "name"))
-                .toList();
-    }
-
-    private Object cluster() throws Exception {
-        return CliJson.parse(TestHttp.get(nodes.getFirst().httpUrl() + "/api/v1/cluster").body());
+                List.of(texts).toString(),
+                Workload.DEADLINE,
+                () -> Stream.of(texts).allMatch(health(cluster)::contains));
     }
 }

@@ -1,7 +1,11 @@
 package io.mainstay.it.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mainstay.cli.CliJson;
+import io.mainstay.it.CliRunner;
 import io.mainstay.it.EmbeddedNode;
+import io.mainstay.it.InProcessCli;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JoinSettings;
 import io.mainstay.testkit.NodeProcess;
@@ -14,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -121,6 +126,24 @@ public final class TestCluster<N extends TestNode> implements AutoCloseable {
     public TestHttp.Response call(String method, String path, String body)
             throws IOException, InterruptedException {
         return TestHttp.call(method, apiUrl() + path, body);
+    }
+
+    /// Runs `mainstay cluster` against the first running node.
+    CliRunner.Result tryCli(String arguments) {
+        return new InProcessCli(Map.of("MAINSTAY_SERVER", running().getFirst().httpUrl()))
+                .run(("cluster " + arguments).split(" "));
+    }
+
+    /// Like [#tryCli], for a command that must succeed. Returns its output.
+    String cli(String arguments) {
+        CliRunner.Result result = tryCli(arguments);
+        assertThat(result.exitCode()).as(result.toString()).isZero();
+        return result.out();
+    }
+
+    /// Returns a numeric field of each node in a [status][#status], in the order of their ids.
+    static List<Long> perNode(Object status, String field) {
+        return CliJson.list(status, "nodes").stream().map(node -> number(node, field)).toList();
     }
 
     private String apiUrl() {

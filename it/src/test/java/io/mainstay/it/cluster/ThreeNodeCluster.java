@@ -1,5 +1,6 @@
 package io.mainstay.it.cluster;
 
+import io.mainstay.cli.CliJson;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.JoinSettings;
@@ -157,6 +158,21 @@ public final class ThreeNodeCluster implements AutoCloseable {
                 () ->
                         getFromAnyNode("/api/v1/cluster")
                                 .filter(body -> HEALTHY.matcher(body).find())
+                                .isPresent());
+    }
+
+    /// Waits until no replica is left to move.
+    void awaitBalanced() {
+        Conditions.await(
+                "a balanced cluster",
+                TIMEOUT,
+                () ->
+                        getFromAnyNode("/api/v1/cluster")
+                                .filter(
+                                        body ->
+                                                Boolean.TRUE.equals(
+                                                        CliJson.member(
+                                                                CliJson.parse(body), "balanced")))
                                 .isPresent());
     }
 

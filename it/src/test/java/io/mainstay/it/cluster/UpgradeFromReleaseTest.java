@@ -1,15 +1,19 @@
 package io.mainstay.it.cluster;
 
+import static io.mainstay.it.cluster.TestCluster.perNode;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mainstay.it.CliRunner;
 import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.network.TestHost;
 
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,13 +34,74 @@ class UpgradeFromReleaseTest {
 
     @TempDir Path directory;
 
+    private static String releasedClasspath;
+
+    @BeforeAll
+    static void buildRelease(@TempDir Path sources) throws Exception {
+        String program = System.getProperty("mainstay.released", "");
+        releasedClasspath =
+                program.isEmpty()
+                        ? EarlierBuild.classpath(sources, RELEASE_0_2_0)
+                        : program + "/lib/*";
+    }
+
+    /// Until then three nodes host all data, and a node's replicas move together.
+    @Test
+    void dataSpreadsOverAllNodesAfterFinalize() throws Exception {
+        try (TestCluster<NodeProcess> cluster =
+                new TestCluster<>(
+                        directory,
+                        3,
+                        (home, settings) ->
+                                NodeProcess.start(
+                                        JavaProcess.sameJava(),
+                                        List.of(NodeProcess.C1_ONLY_FLAG),
+                                        releasedClasspath,
+                                        home,
+                                        settings),
+                        "journal.segment-bytes=16MiB")) {
+            cluster.awaitStatus(
+                    "three data nodes",
+                    status -> perNode(status, "queueVotes").equals(List.of(8L, 8L, 8L)));
+            cluster.growTo(5);
+            upgrade(cluster, 1);
+            try (MixedLoad load = new MixedLoad(List.of(cluster.node(1)))) {
+                for (int node = 2; node <= 5; node++) {
+                    upgrade(cluster, node);
+                    load.awaitProgress();
+                }
+                assertThat(perNode(cluster.awaitBalanced(), "queueVotes"))
+                        .containsExactly(8L, 8L, 8L, 0L, 0L);
+                assertThat(cluster.cli("replace n2 --dry-run")).contains("replicas of all data");
+                cluster.cli("move-copies n3 --to n4 --yes");
+                assertThat(perNode(cluster.awaitBalanced(), "queueVotes"))
+                        .containsExactly(8L, 8L, 0L, 8L, 0L);
+
+                cluster.cli("finalize");
+                cluster.cli("move-copies n3 --undo");
+                assertThat(perNode(cluster.awaitBalanced(), "bytes"))
+                        .allSatisfy(
+                                bytes ->
+                                        assertThat((double) bytes / QueueBacklog.TOTAL_BYTES)
+                                                .isBetween(0.3, 0.9));
+                load.awaitProgress();
+                load.stopAndVerify();
+            }
+        }
+    }
+
+    private static void upgrade(TestCluster<NodeProcess> cluster, int node) {
+        Conditions.await(
+                "n" + node + " may stop",
+                Workload.DEADLINE,
+                () -> cluster.tryCli("may-stop n" + node).exitCode() == 0);
+        assertThat(cluster.node(node).terminate()).isTrue();
+        cluster.node(node).restart(JavaProcess.sameClasspath());
+    }
+
     @Test
     void loadedClusterIsUpgradedWithoutLoss() throws Exception {
-        String program = System.getProperty("mainstay.released", "");
-        String released =
-                program.isEmpty()
-                        ? EarlierBuild.classpath(directory, RELEASE_0_2_0)
-                        : program + "/lib/*";
+        String released = releasedClasspath;
         String present = JavaProcess.sameClasspath();
         List<TestHost> hosts = List.of(TestHost.local(), TestHost.local(), TestHost.local());
         try (ThreeNodeCluster cluster =

@@ -3,8 +3,10 @@ package io.mainstay.it.cluster;
 import io.mainstay.testkit.Conditions;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 
 /// Sends numbered writes from a thread of its own, and remembers which were acknowledged.
@@ -21,7 +23,9 @@ abstract class Workload implements AutoCloseable {
 
     private final Thread thread = Thread.ofPlatform().daemon().unstarted(this::run);
     private volatile boolean stopped;
-    private volatile String lastFailure = "none";
+
+    /// The errors that the clients did not retry by themselves.
+    final List<String> failures = new CopyOnWriteArrayList<>();
 
     /// Returns once the cluster has acknowledged the write.
     abstract void write(int number) throws Exception;
@@ -42,7 +46,7 @@ abstract class Workload implements AutoCloseable {
                 write(number);
                 acknowledged.add(number);
             } catch (Exception e) {
-                lastFailure = e.toString();
+                failures.add(e.toString());
             }
             LockSupport.parkNanos(INTERVAL.toNanos());
         }
@@ -55,7 +59,10 @@ abstract class Workload implements AutoCloseable {
             Conditions.await(
                     getClass().getSimpleName(), DEADLINE, () -> acknowledged.size() >= wanted);
         } catch (AssertionError e) {
-            throw new AssertionError("No progress; last failure: " + lastFailure, e);
+            throw new AssertionError(
+                    "No progress; last failure: "
+                            + (failures.isEmpty() ? "none" : failures.getLast()),
+                    e);
         }
     }
 
