@@ -8,6 +8,7 @@ import io.mainstay.bench.log.KafkaBench;
 import io.mainstay.bench.process.CpuSteal;
 import io.mainstay.bench.registry.ClusterBench;
 import io.mainstay.bench.registry.RegistryBench;
+import io.mainstay.bench.scale.ScaleBench;
 import io.mainstay.bench.transactions.TransactionBench;
 
 import picocli.CommandLine;
@@ -25,6 +26,7 @@ import java.util.Optional;
         subcommands = {
             RegistryBench.class,
             ClusterBench.class,
+            ScaleBench.class,
             AmqpBench.class,
             CoordinationBench.class,
             GatewayBench.class,

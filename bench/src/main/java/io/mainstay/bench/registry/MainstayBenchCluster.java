@@ -78,9 +78,24 @@ public final class MainstayBenchCluster implements AutoCloseable {
     /// Calls the admin API of the first node.
     private String callAdminApi(String method, String path, String body)
             throws IOException, InterruptedException {
-        Matcher admin = ADMIN.matcher(Files.readString(dataDirectory(0).resolve("ready.json")));
+        return callAdminApi(0, method, path, body);
+    }
+
+    /// Returns the value of a node's metric that has no labels.
+    public double metric(int node, String name) throws IOException, InterruptedException {
+        return callAdminApi(node, "GET", "/metrics", "")
+                .lines()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+                .findFirst()
+                .orElseThrow(() -> new IOException("No metric " + name));
+    }
+
+    private String callAdminApi(int node, String method, String path, String body)
+            throws IOException, InterruptedException {
+        Matcher admin = ADMIN.matcher(Files.readString(dataDirectory(node).resolve("ready.json")));
         if (!admin.find()) {
-            throw new IOException("The first node's ready.json has no admin API address");
+            throw new IOException("The node's ready.json has no admin API address");
         }
         try (HttpClient http = HttpClient.newHttpClient()) {
             return http.send(
@@ -94,11 +109,23 @@ public final class MainstayBenchCluster implements AutoCloseable {
     }
 
     public void awaitFaultTolerant() throws IOException, InterruptedException {
+        awaitStatus("fault-tolerant", "\"verdict\":\"Any ");
+    }
+
+    /// Waits until no replica or leader is left to move.
+    public void awaitBalanced() throws IOException, InterruptedException {
+        awaitStatus("balanced", "\"balanced\":true");
+    }
+
+    private void awaitStatus(String description, String expected)
+            throws IOException, InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_TIMEOUT_SECONDS);
-        while (!callAdminApi("GET", "/api/v1/cluster", "").contains("\"verdict\":\"Any ")) {
+        while (!callAdminApi("GET", "/api/v1/cluster", "").contains(expected)) {
             if (System.nanoTime() > deadline) {
                 throw new IOException(
-                        "Timed out waiting for the nodes to form a fault-tolerant cluster; see their logs: "
+                        "Timed out waiting for the nodes to form a "
+                                + description
+                                + " cluster; see their logs: "
                                 + workDirectory);
             }
             TimeUnit.MILLISECONDS.sleep(200);

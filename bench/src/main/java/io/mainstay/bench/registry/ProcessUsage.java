@@ -26,7 +26,27 @@ public final class ProcessUsage {
 
     /// Returns the user and system CPU time of `pid` since it started.
     public static double cpuSeconds(long pid) throws IOException {
-        String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
+        return cpuSeconds(Files.readString(Path.of("/proc/" + pid + "/stat")));
+    }
+
+    /// Like [#cpuSeconds(long)], less the time of a JVM's live compiler threads, which dominates a
+    /// short run.
+    public static double cpuSecondsWithoutJit(long pid) throws IOException {
+        double seconds = cpuSeconds(pid);
+        try (Stream<Path> tasks = Files.list(Path.of("/proc/" + pid + "/task"))) {
+            for (Path task : tasks.toList()) {
+                try {
+                    String stat = Files.readString(task.resolve("stat"));
+                    seconds -= stat.contains("CompilerThre") ? cpuSeconds(stat) : 0;
+                } catch (NoSuchFileException exited) {
+                    // Its time remains in the total.
+                }
+            }
+        }
+        return seconds;
+    }
+
+    private static double cpuSeconds(String stat) {
         List<String> fields = List.of(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1));
         return (Long.parseLong(fields.get(11)) + Long.parseLong(fields.get(12))) / TICKS_PER_SECOND;
     }
