@@ -7,6 +7,7 @@ import io.mainstay.bench.kernel.KernelBench;
 import io.mainstay.bench.log.KafkaBench;
 import io.mainstay.bench.process.CpuSteal;
 import io.mainstay.bench.registry.ClusterBench;
+import io.mainstay.bench.registry.HeartbeatScaleBench;
 import io.mainstay.bench.registry.RegistryBench;
 import io.mainstay.bench.scale.ScaleBench;
 import io.mainstay.bench.transactions.TransactionBench;
@@ -27,6 +28,7 @@ import java.util.Optional;
             RegistryBench.class,
             ClusterBench.class,
             ScaleBench.class,
+            HeartbeatScaleBench.class,
             AmqpBench.class,
             CoordinationBench.class,
             GatewayBench.class,

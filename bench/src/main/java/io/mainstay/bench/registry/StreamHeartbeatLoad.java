@@ -37,10 +37,23 @@ final class StreamHeartbeatLoad implements AutoCloseable {
 
     /// Opens `count` streams and waits for their `Welcome` frames.
     void openStreams(int port, int count) throws IOException {
+        openStreams(List.of(port), count, 0);
+    }
+
+    /// Like [#openStreams(int, int)], round-robin over several nodes.
+    ///
+    /// @param leaseMs 0 for the default
+    void openStreams(List<Integer> ports, int count, int leaseMs) throws IOException {
         for (int i = 0; i < count; i++) {
             Hello.Builder hello =
-                    Hello.newBuilder().setClientId(UUID.randomUUID().toString()).setGraceMs(0);
-            connections.add(loop.add(new RegistryStreamConnection(port, hello, this::onFrame)));
+                    Hello.newBuilder()
+                            .setClientId(UUID.randomUUID().toString())
+                            .setGraceMs(0)
+                            .setLeaseMs(leaseMs);
+            connections.add(
+                    loop.add(
+                            new RegistryStreamConnection(
+                                    ports.get(i % ports.size()), hello, this::onFrame)));
             if (i % 100 == 0) {
                 loop.poll(1);
             }
@@ -51,21 +64,25 @@ final class StreamHeartbeatLoad implements AutoCloseable {
         }
     }
 
-    /// Registers one instance per stream, spread over `services`, and waits until all are
+    /// Registers one more instance per stream, spread over `services`, and waits until all are
     /// registered.
     void register(String service, int services) throws IOException {
+        int first = registered;
         for (int i = 0; i < connections.size(); i++) {
             ((RegistryStreamConnection) connections.get(i))
-                    .send(BenchRegisterFrames.of(service + i % services, "i" + i, i));
+                    .send(BenchRegisterFrames.of(service + i % services, "i" + (first + i), i));
             if (i % 100 == 0) {
                 loop.poll(1);
             }
         }
         long deadline = System.nanoTime() + TIMEOUT_NANOS;
-        while (registered < connections.size()) {
+        while (registered < first + connections.size()) {
             pollOrTimeOut(
                     deadline,
-                    registered + " of " + connections.size() + " registrations completed");
+                    (registered - first)
+                            + " of "
+                            + connections.size()
+                            + " registrations completed");
         }
     }
 

@@ -84,6 +84,8 @@ public record RpcMethod<Q, A>(
         public static final int TRANSACTION_CLIENTS = 123;
         public static final int TRANSACTION_RELAY = 124;
 
+        public static final int REGISTRY_CLIENT_LOAD = 190;
+
         private Numbers() {}
     }
 

@@ -21,6 +21,8 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 import javax.net.ssl.SSLException;
@@ -45,6 +47,12 @@ public final class GrpcTransport implements Transport {
 
     private static final int CONNECT_TIMEOUT_MS = 5_000;
 
+    /// Spreads clients over the nodes behind one DNS name.
+    private static final Map<String, ?> SHUFFLE_ADDRESSES =
+            Map.of(
+                    "loadBalancingConfig",
+                    List.of(Map.of("pick_first", Map.of("shuffleAddressList", true))));
+
     private final Loop loop;
     private final Credentials credentials;
     private final @Nullable Tls tls;
@@ -62,6 +70,7 @@ public final class GrpcTransport implements Transport {
                 NettyChannelBuilder.forTarget(target(address))
                         .executor(loop::execute)
                         .disableRetry()
+                        .defaultServiceConfig(SHUFFLE_ADDRESSES)
                         .maxInboundMessageSize(MAX_FRAME_BYTES)
                         .withOption(
                                 io.grpc.netty.shaded.io.netty.channel.ChannelOption

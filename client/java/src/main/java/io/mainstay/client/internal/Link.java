@@ -64,6 +64,7 @@ public final class Link {
     private final ReconnectBackoff reconnectBackoff;
     private final ReconnectBackoff rejectionBackoff;
     private final PauseDetector pauseDetector;
+    private final NodeHandover handover;
     private final Map<Long, CompletableFuture<List<String>>> listRequests = new HashMap<>();
 
     private volatile ClientState state;
@@ -98,6 +99,7 @@ public final class Link {
                         loop,
                         REJECTED_BACKOFF_MS,
                         Math.max(REJECTED_MAX_BACKOFF_MS, options.maxBackOff().toMillis()));
+        handover = new NodeHandover(loop, transport, options.addresses(), new HandoverOwner());
         heartbeatMs = options.beat().toMillis();
         leaseMs = options.lease().toMillis();
         pauseDetector = new PauseDetector(loop, Math.max(MIN_PAUSE_MS, heartbeatMs));
@@ -166,6 +168,7 @@ public final class Link {
         loop.execute(
                 () -> {
                     cache.flush();
+                    handover.close();
                     Transport.Stream current = stream;
                     boolean connected = state.connected();
                     // No frames are sent after the half-close.
@@ -199,10 +202,14 @@ public final class Link {
         }
     }
 
+    private String configuredAddress() {
+        return options.addresses().get(addressIndex % options.addresses().size());
+    }
+
     private void connect() {
         int now = ++generation;
         cancelTimer.run();
-        String target = options.addresses().get(addressIndex % options.addresses().size());
+        String target = configuredAddress();
         setPhase(Phase.CONNECTING, state.problem());
         lastReceivedNanos = loop.nanoTime();
         Transport.Stream opened;
@@ -227,20 +234,24 @@ public final class Link {
                                                 .formatted(target, HANDSHAKE_TIMEOUT_MS / 1_000));
                             }
                         });
-        Hello.Builder hello =
-                Hello.newBuilder()
-                        .setClientId(options.clientId())
-                        .setDescription(options.description())
-                        .setNamespace(options.namespace())
-                        .setBeatIntervalMs((int) options.beat().toMillis())
-                        .setLeaseMs((int) options.lease().toMillis())
-                        .setGraceMs((int) options.grace().toMillis())
-                        .setClusterId(clusterId);
+        Hello.Builder hello = hello();
         SessionKey previousSession = session;
         if (previousSession != null) {
             hello.setResume(previousSession);
         }
         send(ClientFrame.newBuilder().setHello(hello).build());
+    }
+
+    private Hello.Builder hello() {
+        return Hello.newBuilder()
+                .setClientId(options.clientId())
+                .setDescription(options.description())
+                .setNamespace(options.namespace())
+                .setBeatIntervalMs((int) options.beat().toMillis())
+                .setLeaseMs((int) options.lease().toMillis())
+                .setGraceMs((int) options.grace().toMillis())
+                .setClusterId(clusterId)
+                .setFollowsRedirects(true);
     }
 
     private void send(ClientFrame frame) {
@@ -254,7 +265,12 @@ public final class Link {
     private void onFrame(ServerFrame frame) {
         lastReceivedNanos = loop.nanoTime();
         switch (frame.getFrameCase()) {
-            case WELCOME -> onWelcome(frame.getWelcome());
+            case WELCOME -> onWelcome(state.address(), frame.getWelcome());
+            case REDIRECT -> {
+                if (stream != null) {
+                    handover.start(frame.getRedirect(), state.address(), stream, hello().build());
+                }
+            }
             case RESULT -> registrations.onResult(frame.getResult());
             case UPDATE -> {
                 if (!subscriptions.onUpdate(frame.getUpdate())) {
@@ -284,7 +300,7 @@ public final class Link {
         }
     }
 
-    private void onWelcome(Welcome welcome) {
+    private void onWelcome(String address, Welcome welcome) {
         cancelTimer.run();
         session = welcome.getSession();
         clusterId = welcome.getClusterId();
@@ -296,7 +312,7 @@ public final class Link {
         state =
                 new ClientState(
                         state.phase(),
-                        state.address(),
+                        address,
                         state.sinceMs(),
                         state.connections() + 1,
                         state.lastPauseMs(),
@@ -327,6 +343,7 @@ public final class Link {
             return;
         }
         try {
+            handover.sendToPrevious(HEARTBEAT);
             long pause = pauseDetector.tick();
             if (pause > 0) {
                 onPause(pause);
@@ -391,11 +408,15 @@ public final class Link {
         generation++;
         cancelTimer.run();
         stream = null;
+        handover.cancel();
         boolean wasConnected = state.connected();
         failListRequests(reason);
         registrations.onDisconnected();
         subscriptions.onDisconnected();
-        addressIndex++;
+        // After a move, the next configured address may be the one that has just failed.
+        int failed = options.addresses().indexOf(state.address());
+        boolean hasMoved = !state.address().equals(configuredAddress());
+        addressIndex = (hasMoved && failed >= 0 ? failed : addressIndex) + 1;
         long delayMs = rejected ? rejectionBackoff.nextMs() : reconnectBackoff.nextMs();
         if (rejected) {
             LOG.error(
@@ -436,7 +457,7 @@ public final class Link {
 
     private void setPhase(Phase phase, String problem) {
         ClientState before = state;
-        String target = options.addresses().get(addressIndex % options.addresses().size());
+        String target = configuredAddress();
         ClientState after =
                 new ClientState(
                         phase,
@@ -449,6 +470,27 @@ public final class Link {
         if (phase != before.phase() || !problem.equals(before.problem())) {
             ClientListener listener = options.listener();
             callbacks.run(() -> listener.onState(after));
+        }
+    }
+
+    private final class HandoverOwner implements NodeHandover.Owner {
+        @Override
+        public boolean isSettled() {
+            return state.connected()
+                    && !paused
+                    && listRequests.isEmpty()
+                    && registrations.isSettled();
+        }
+
+        @Override
+        public Transport.Listener adopt(String address, Transport.Stream opened, Welcome welcome) {
+            stream = opened;
+            generation++;
+            lastReceivedNanos = loop.nanoTime();
+            onWelcome(address, welcome);
+            ClientState moved = state;
+            callbacks.run(() -> options.listener().onState(moved));
+            return new StreamListener(generation);
         }
     }
 
@@ -470,7 +512,8 @@ public final class Link {
 
         @Override
         public void ended(boolean rejected, String reason) {
-            if (shutdownFuture != null) {
+            // Closing the client starts a generation without a stream.
+            if (shutdownFuture != null && streamGeneration == generation - 1) {
                 finishShutdown();
             } else if (streamGeneration == generation) {
                 onConnectionLost(rejected, reason);

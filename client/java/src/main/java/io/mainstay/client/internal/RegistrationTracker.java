@@ -81,10 +81,12 @@ final class RegistrationTracker {
     /// @param resumed whether the session was resumed, so the node still has the acknowledged
     ///     registrations
     void onConnected(boolean resumed) {
+        boolean isMove = connected;
         connected = true;
         inFlight.clear();
         for (TrackedRegistration registration : List.copyOf(registrations.values())) {
             if (!resumed || !registration.settled) {
+                registration.isMoving = isMove;
                 registration.sendRequest();
             }
         }
@@ -109,6 +111,12 @@ final class RegistrationTracker {
         List<TrackedRegistration> remaining = List.copyOf(registrations.values());
         registrations.clear();
         remaining.forEach(registration -> registration.reject(CLOSED));
+    }
+
+    /// Returns whether the node has responded to every request, and no instance is drained.
+    boolean isSettled() {
+        return drains.isEmpty()
+                && registrations.values().stream().allMatch(each -> each.settled && !each.drained);
     }
 
     boolean isEmpty() {
@@ -173,6 +181,9 @@ final class RegistrationTracker {
         private volatile boolean settled;
         private volatile boolean rejected;
         private volatile boolean cancelled;
+
+        /// Still registered through the previous node, while the new one has not responded.
+        private volatile boolean isMoving;
 
         /// Stays out of traffic until the next change, even after a reconnect.
         private boolean drained;
@@ -249,6 +260,7 @@ final class RegistrationTracker {
                     scheduleRetry(RETRY_MS / 2 + (long) (loop.random() * RETRY_MS));
                 }
             }
+            isMoving = false;
         }
 
         /// Resends the request after a delay, unless a newer one was sent in the meantime.
@@ -340,7 +352,7 @@ final class RegistrationTracker {
 
         @Override
         public boolean registered() {
-            return settled && !cancelled && !rejected && acknowledged.isDone();
+            return (settled || isMoving) && !cancelled && !rejected && acknowledged.isDone();
         }
 
         @Override

@@ -23,6 +23,8 @@ final class FakeNodeTransport implements Transport {
     /// The time at which each stream was opened.
     final List<Long> opened = new ArrayList<>();
 
+    String nodeId = "n1";
+    String clusterId = "c1";
     boolean unresponsive;
     boolean resumesSessions = true;
     @Nullable String rejection;
@@ -93,8 +95,8 @@ final class FakeNodeTransport implements Transport {
                                                     .setResumed(
                                                             resumesSessions
                                                                     && frame.getHello().hasResume())
-                                                    .setClusterId("c1")
-                                                    .setNodeId("n1")
+                                                    .setClusterId(clusterId)
+                                                    .setNodeId(nodeId)
                                                     .setBeatIntervalMs(1_000)
                                                     .setLeaseMs(5_000))
                                     .build());

@@ -295,10 +295,11 @@ public final class LeaseSlot {
         return new State(last, idleNanos > durationNanos, idleNanos > missingAfterNanos());
     }
 
-    /// Returns whether the instance is neither missing nor being evicted. Does not allocate.
-    boolean isHealthy(long nowNanos) {
+    /// Returns the time until the instance is missing if it sends no heartbeat. Negative if it may be
+    /// missing now, or is being evicted. Does not allocate.
+    long healthyNanos(long nowNanos) {
         long last = lastHeartbeat;
-        return last != EVICTING && nowNanos - last <= missingAfterNanos();
+        return last == EVICTING ? -1 : missingAfterNanos() - (nowNanos - last);
     }
 
     /// An instance counts as missing before its lease expires. So when the first of many leases

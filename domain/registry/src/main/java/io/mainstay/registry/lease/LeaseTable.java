@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /// Holds a [LeaseSlot] for each registration on this node. Apply threads add and remove slots (each
@@ -26,8 +27,12 @@ public final class LeaseTable implements AppliedChanges.Sink {
             new ConcurrentSkipListMap<>();
 
     /// The leases of one service, sorted by instance id.
+    ///
+    /// @param version incremented after each change of `byInstanceId`
     public record ServiceLeases(
-            ServiceName name, ConcurrentSkipListMap<String, LeaseSlot> byInstanceId) {}
+            ServiceName name,
+            ConcurrentSkipListMap<String, LeaseSlot> byInstanceId,
+            AtomicLong version) {}
 
     public LeaseTable(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
@@ -65,11 +70,14 @@ public final class LeaseTable implements AppliedChanges.Sink {
             return;
         }
         LeaseSlot slot = new LeaseSlot(instance, nanoTime.getAsLong());
-        services.computeIfAbsent(
+        ServiceLeases service =
+                services.computeIfAbsent(
                         ServiceName.of(key),
-                        name -> new ServiceLeases(name, new ConcurrentSkipListMap<>()))
-                .byInstanceId()
-                .put(key.instanceId(), slot);
+                        name ->
+                                new ServiceLeases(
+                                        name, new ConcurrentSkipListMap<>(), new AtomicLong()));
+        service.byInstanceId().put(key.instanceId(), slot);
+        service.version().incrementAndGet();
         if (existing != null) {
             slot.inheritHolder(existing);
         }
@@ -82,6 +90,7 @@ public final class LeaseTable implements AppliedChanges.Sink {
         ServiceLeases service = services.get(name);
         if (service != null) {
             service.byInstanceId().remove(key.instanceId());
+            service.version().incrementAndGet();
             if (service.byInstanceId().isEmpty()) {
                 services.remove(name);
             }

@@ -2,10 +2,12 @@ package io.mainstay.registry.lease;
 
 import io.mainstay.registry.lease.LeaseTable.ServiceLeases;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// The per-service state of the [EvictionDecider], including the counts of the current tick.
 final class ServiceLeaseTracker {
@@ -23,23 +25,48 @@ final class ServiceLeaseTracker {
     /// missing instance.
     private final ArrayDeque<Long> unconfirmedEvictions = new ArrayDeque<>();
 
+    // The last scan. Heartbeats only extend leases, so if it found all instances healthy, its
+    // result
+    // holds until the first could be missing. A million leases are too many to scan on each tick.
+    private @Nullable AtomicLong scannedService;
+    private long scannedVersion;
+    private int scannedCount;
+    private long allHealthyUntil;
+
     void count(
             long now, ServiceLeases leases, PeerHeartbeatTracker peers, ProtectionConfig config) {
         expired.clear();
-        expected = 0;
         missing = 0;
-        for (Map.Entry<String, LeaseSlot> entry : leases.byInstanceId().entrySet()) {
-            LeaseSlot slot = entry.getValue();
-            if (slot.isHealthy(now)) {
+        if (leases.version().equals(scannedService)
+                && leases.version().get() == scannedVersion
+                && now - allHealthyUntil <= 0) {
+            expected = scannedCount;
+        } else {
+            scan(now, leases, peers, config);
+        }
+        pruneEvictions(now, config);
+        expected += unconfirmedEvictions.size();
+        missing += unconfirmedEvictions.size();
+    }
+
+    private void scan(
+            long now, ServiceLeases leases, PeerHeartbeatTracker peers, ProtectionConfig config) {
+        scannedService = leases.version();
+        scannedVersion = leases.version().get();
+        expected = 0;
+        long minHealthyNanos = Long.MAX_VALUE;
+        for (LeaseSlot slot : leases.byInstanceId().values()) {
+            long healthyNanos = slot.healthyNanos(now);
+            minHealthyNanos = Math.min(minHealthyNanos, healthyNanos);
+            if (healthyNanos >= 0) {
                 expected++;
                 slot.clearSuspension();
             } else {
                 countSuspect(now, slot, peers.evaluationTime(slot, now), config);
             }
         }
-        pruneEvictions(now, config);
-        expected += unconfirmedEvictions.size();
-        missing += unconfirmedEvictions.size();
+        scannedCount = expected;
+        allHealthyUntil = now + minHealthyNanos;
     }
 
     /// Counts a slot that is not healthy. An instance that is confirmed dead is neither expected

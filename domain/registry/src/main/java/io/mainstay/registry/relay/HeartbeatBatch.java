@@ -6,7 +6,7 @@ import io.mainstay.registry.lease.LeaseCounts;
 
 import java.util.List;
 
-/// The message that one node sends another every 100 ms: the client heartbeats for raft groups that
+/// The message that a voter and any other node exchange every 100 ms: the client heartbeats for raft groups that
 /// the receiver leads, and the sender's own lease status.
 ///
 /// @param sentNanos send time, by the sender's monotonic clock

@@ -77,7 +77,7 @@ public final class HeartbeatBatcher {
     /// Returns the batches to send now, by node. Report the result of each to [#onResponse].
     ///
     /// @param stalledMs how long this node stalled before this call
-    /// @param nodes the other nodes of the cluster
+    /// @param nodes the nodes that get batches
     /// @param leaderOf returns the leader of an instance's raft group. If that is not in `nodes`,
     ///     nothing is sent, because the next leader restarts all leases
     public SortedMap<Integer, HeartbeatBatch> nextBatches(
@@ -87,6 +87,12 @@ public final class HeartbeatBatcher {
             List<Scope> suspended,
             Set<Integer> nodes,
             ToIntFunction<InstanceKey> leaderOf) {
+        queues.forEach(
+                (node, queue) -> {
+                    if (!nodes.contains(node)) {
+                        requeue(node, queue);
+                    }
+                });
         queues.keySet().retainAll(nodes);
         nodes.forEach(
                 node -> queues.computeIfAbsent(node, _ -> new PeerQueue()).stalledMs += stalledMs);
@@ -101,6 +107,14 @@ public final class HeartbeatBatcher {
                     }
                 });
         return batches;
+    }
+
+    /// Takes back the entries for a node that no longer gets batches. A queued slot is still marked,
+    /// so dropping it would stop the forwarding of all its later heartbeats.
+    private void requeue(int node, PeerQueue queue) {
+        onResponse(node, false);
+        renewedSlots.addAll(queue.heartbeats);
+        queue.ends.forEach(this::onSessionEnded);
     }
 
     private void distribute(ToIntFunction<InstanceKey> leaderOf) {

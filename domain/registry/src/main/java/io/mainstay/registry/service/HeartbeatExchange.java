@@ -22,6 +22,7 @@ import io.mainstay.registry.relay.HeartbeatBatcher;
 import io.mainstay.registry.state.ServiceName;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -54,6 +55,7 @@ final class HeartbeatExchange {
     private final PeerRpc rpc;
     private final ToIntFunction<ServiceName> groupOf;
     private final Supplier<Map<Integer, Integer>> currentLeaders;
+    private final Supplier<Set<Integer>> voters;
     private final LeaseTable table;
     private final PeerHeartbeatTracker peers;
     private final SessionEndListener sessionEndListener;
@@ -80,12 +82,14 @@ final class HeartbeatExchange {
     }
 
     /// @param currentLeaders returns the leader by raft group; -1 if there is none
+    /// @param voters returns the nodes that can lead one of those groups
     /// @param ticker runs tasks on the ticker thread before the next decision
     HeartbeatExchange(
             Clock clock,
             PeerRpc rpc,
             ToIntFunction<ServiceName> groupOf,
             Supplier<Map<Integer, Integer>> currentLeaders,
+            Supplier<Set<Integer>> voters,
             LeaseTable table,
             PeerHeartbeatTracker peers,
             SessionEndListener sessionEndListener,
@@ -94,6 +98,7 @@ final class HeartbeatExchange {
         this.rpc = rpc;
         this.groupOf = groupOf;
         this.currentLeaders = currentLeaders;
+        this.voters = voters;
         this.table = table;
         this.peers = peers;
         this.sessionEndListener = sessionEndListener;
@@ -171,7 +176,7 @@ final class HeartbeatExchange {
                         lateMs > EvictionDecider.STALL_THRESHOLD_MS ? lateMs : 0,
                         localCounts,
                         suspendedLocally,
-                        others,
+                        recipients(others),
                         key -> leaderOf(ServiceName.of(key)))
                 .forEach(
                         (node, batch) ->
@@ -184,6 +189,19 @@ final class HeartbeatExchange {
                                                         () ->
                                                                 batcher.onResponse(
                                                                         node, ack.isPresent()))));
+    }
+
+    /// Two nodes exchange batches only if one of them can lead. The number of voters is bounded, so the
+    /// traffic grows linearly with the cluster. Voters that lead nothing are included, because a new
+    /// leader must already know which nodes to wait for.
+    private Set<Integer> recipients(Set<Integer> others) {
+        Set<Integer> possibleLeaders = new HashSet<>(voters.get());
+        possibleLeaders.addAll(leaders.values());
+        if (possibleLeaders.contains(self())) {
+            return others;
+        }
+        possibleLeaders.retainAll(others);
+        return possibleLeaders;
     }
 
     /// Resends this node's heartbeats after a leader change, because a new leader does not know

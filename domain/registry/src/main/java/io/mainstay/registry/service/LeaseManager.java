@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiConsumer;
@@ -86,8 +87,9 @@ final class LeaseManager {
 
     /// Starts the heartbeat exchange with the other nodes.
     ///
-    /// @param leaders see [HeartbeatExchange]
-    void start(PeerRpc rpc, Supplier<Map<Integer, Integer>> leaders) {
+    /// @param leaders see [HeartbeatExchange], also for `voters`
+    void start(
+            PeerRpc rpc, Supplier<Map<Integer, Integer>> leaders, Supplier<Set<Integer>> voters) {
         logAggregator.setNodeNameResolver(rpc.transport()::displayName);
         exchange =
                 new HeartbeatExchange(
@@ -95,6 +97,7 @@ final class LeaseManager {
                         rpc,
                         groupOf,
                         leaders,
+                        voters,
                         table,
                         decider.peers(),
                         this::onSessionEnded,

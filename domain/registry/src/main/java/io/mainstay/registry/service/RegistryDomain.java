@@ -1,13 +1,17 @@
 package io.mainstay.registry.service;
 
+import io.mainstay.common.AdvertisedAddress;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.common.setting.SettingViolation;
+import io.mainstay.kernel.cluster.ClusterManager;
+import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroups;
@@ -18,27 +22,35 @@ import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcTransport;
 import io.mainstay.registry.api.RegistryLimits;
 import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.balance.ClientBalancer;
+import io.mainstay.registry.balance.ClientLoad;
 import io.mainstay.registry.push.PushEngine;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /// Plugs the service registry into the node. Its state is stored in the raft groups of kind
 /// `SERVICES`.
 public final class RegistryDomain implements Domain {
 
+    private static final String REBALANCE_KEY = "registry.rebalance-clients";
+
     private final DomainContext context;
     private final RegistryService registry;
+    private final RegistryGroups registryGroups;
 
     private RegistryDomain(DomainContext context) {
         this.context = context;
+        this.registryGroups =
+                new RegistryGroups(
+                        context.groups(), () -> context.placement().placement().services());
         this.registry =
                 RegistryService.open(
                         context.platform(),
-                        new RegistryGroups(
-                                context.groups(), () -> context.placement().placement().services()),
+                        registryGroups,
                         config(context.settings()),
                         TcpProbe.of(context.settings(), context.platform().threads()));
     }
@@ -92,13 +104,48 @@ public final class RegistryDomain implements Domain {
 
     @Override
     public void start(RaftGroups groups) {
-        registry.start(
+        PeerRpc rpc =
                 context.services()
                         .find(PeerRpc.class)
-                        .orElseGet(() -> new PeerRpc(RpcTransport.STANDALONE)));
+                        .orElseGet(() -> new PeerRpc(RpcTransport.STANDALONE));
+        registry.start(rpc);
+        context.services()
+                .register(
+                        ClientBalancer.class,
+                        new ClientBalancer(
+                                context.platform().clock(),
+                                rpc,
+                                () ->
+                                        registryGroups
+                                                .leaders()
+                                                .getOrDefault(RegistryService.PROTECTION_GROUP, -1),
+                                clients -> clientLoad(groups.nodeId(), clients)));
         context.services().register(ServiceRegistry.class, registry);
         context.services().register(RegistryService.class, registry);
         context.services().register(PushEngine.class, registry.pushEngine());
+    }
+
+    /// Returns this node's load, unless it should neither take nor redirect clients.
+    private Optional<ClientLoad> clientLoad(int self, int clients) {
+        ClusterMember member =
+                context.services()
+                        .find(ClusterManager.class)
+                        .map(cluster -> cluster.members().byNode().get(self))
+                        .orElse(null);
+        if (member == null
+                || member.isDrained()
+                || !context.settings().isOn(REBALANCE_KEY)
+                || context.placement().placement().level() < FormatLevel.V0_3
+                || !registryGroups.isCurrent()) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(member.listeners().get("grpc"))
+                .map(
+                        url ->
+                                new ClientLoad(
+                                        member.name(),
+                                        AdvertisedAddress.of(url, member.address()),
+                                        clients));
     }
 
     @Override
@@ -213,6 +260,11 @@ public final class RegistryDomain implements Domain {
                             "registry.consistent-namespaces",
                             "",
                             "Namespaces in which an isolated node rejects registrations instead of accepting them provisionally; * for all."),
+                    Setting.of(
+                            Type.SWITCH,
+                            REBALANCE_KEY,
+                            "true",
+                            "Move streaming clients between nodes until all have about the same number. If off, no client is moved from or to this node."),
                     Setting.number(
                             "registry.max-instances",
                             "200000",

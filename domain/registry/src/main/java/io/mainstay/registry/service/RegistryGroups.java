@@ -5,8 +5,10 @@ import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
@@ -16,6 +18,8 @@ import java.util.function.Supplier;
 /// @param groups may still be under construction; not called before [RegistryService#start()]
 /// @param slots maps each service to its raft group
 public record RegistryGroups(Supplier<RaftGroups> groups, Supplier<SlotMap> slots) {
+
+    private static final long MAX_LAG_ENTRIES = 100;
 
     List<RaftGroup> all() {
         return groups.get().hosted(GroupKind.SERVICES);
@@ -30,6 +34,24 @@ public record RegistryGroups(Supplier<RaftGroups> groups, Supplier<SlotMap> slot
         Map<Integer, Integer> leaders = new TreeMap<>();
         all().forEach(group -> leaders.put(group.id(), group.status().leader()));
         return leaders;
+    }
+
+    /// Returns the nodes that vote in any of the groups.
+    Set<Integer> voters() {
+        Set<Integer> voters = new HashSet<>();
+        all().forEach(group -> voters.addAll(group.status().voters()));
+        return voters;
+    }
+
+    /// Returns whether all replicas have a leader, and have applied nearly all that they know to be committed.
+    boolean isCurrent() {
+        return all().stream()
+                .allMatch(
+                        group ->
+                                group.hasLiveLeader()
+                                        && group.status().highWatermark()
+                                                        - group.status().appliedOffset()
+                                                <= MAX_LAG_ENTRIES);
     }
 
     /// Like [#leaders], but also returns -1 if this node has lost contact with the leader.

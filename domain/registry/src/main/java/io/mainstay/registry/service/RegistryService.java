@@ -177,7 +177,7 @@ public final class RegistryService implements ServiceRegistry, AutoCloseable {
     ///
     /// @param rpc sends requests to the other nodes of the cluster
     public void start(PeerRpc rpc) {
-        leaseManager.start(rpc, groups::leaders);
+        leaseManager.start(rpc, groups::leaders, groups::voters);
         leaseRpc =
                 new LeaseRpcService(
                         platform.clock(),

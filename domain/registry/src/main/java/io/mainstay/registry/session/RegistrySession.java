@@ -32,9 +32,9 @@ public final class RegistrySession {
     /// The registrations that the client has requested, by key. Guarded by this.
     private final Map<InstanceKey, InstanceRegistration> desired = new TreeMap<>();
 
-    /// The requested registrations that are still pending. They have no lease yet, so they are not
+    /// The number of pending registrations by key. They may have no lease yet, so they are not
     /// reported as lost. Guarded by this.
-    private final Map<InstanceKey, InstanceRegistration> pending = new HashMap<>();
+    private final Map<InstanceKey, Integer> pending = new HashMap<>();
 
     // Guarded by this.
     private @Nullable RegistrySessionConnection connection;
@@ -121,6 +121,7 @@ public final class RegistrySession {
     public void register(InstanceRegistration registration, Consumer<ChangeOutcome> done) {
         InstanceKey key = registration.key();
         boolean first;
+        boolean mayAdopt;
         synchronized (this) {
             if (ended) {
                 done.accept(
@@ -129,15 +130,17 @@ public final class RegistrySession {
                 return;
             }
             first = desired.put(key, registration) == null;
-            pending.put(key, registration);
+            // Behind a pending change, the applied state does not show whether this one is needed.
+            mayAdopt = pending.merge(key, 1, Integer::sum) == 1;
             manager.assign(key, this);
         }
         manager.register(
                 registration,
                 origin(),
+                mayAdopt,
                 outcome -> {
                     synchronized (this) {
-                        pending.remove(key, registration);
+                        removePending(key);
                         if (first
                                 && outcome instanceof ChangeOutcome.Rejected
                                 && desired.remove(key, registration)) {
@@ -146,6 +149,10 @@ public final class RegistrySession {
                     }
                     done.accept(outcome);
                 });
+    }
+
+    private synchronized void removePending(InstanceKey key) {
+        pending.computeIfPresent(key, (_, count) -> count == 1 ? null : count - 1);
     }
 
     private synchronized ClientOrigin origin() {
@@ -172,19 +179,52 @@ public final class RegistrySession {
     /// @param done called once, with a failure if any instance could not be updated
     public void drain(Consumer<ChangeOutcome> done) {
         List<InstanceRegistration> drained = new ArrayList<>();
+        boolean mayAdopt;
         synchronized (this) {
             draining = true;
             desired.replaceAll(
                     (key, registration) ->
                             registration.withDeclared(ServiceInstanceStatus.OUT_OF_SERVICE));
             drained.addAll(desired.values());
+            mayAdopt = pending.isEmpty();
+            desired.keySet().forEach(key -> pending.merge(key, 1, Integer::sum));
         }
         if (drained.isEmpty()) {
             done.accept(new ChangeOutcome.Done(0));
             return;
         }
         ChangeOutcomeCombiner combiner = new ChangeOutcomeCombiner(drained.size(), done);
-        drained.forEach(registration -> manager.register(registration, origin(), combiner));
+        for (InstanceRegistration registration : drained) {
+            manager.register(
+                    registration,
+                    origin(),
+                    mayAdopt,
+                    outcome -> {
+                        removePending(registration.key());
+                        combiner.accept(outcome);
+                    });
+        }
+    }
+
+    /// Returns whether registering the instances in another session would change nothing. It would,
+    /// for example, undo an operator's change of their metadata.
+    public synchronized boolean isMovable() {
+        return !ended
+                && !draining
+                && pending.isEmpty()
+                && desired.values().stream()
+                        .allMatch(registration -> manager.findUnchanged(registration).isPresent());
+    }
+
+    /// Ends the session and leaves its instances registered, because another session renews them.
+    public void leave() {
+        List<InstanceKey> existing;
+        synchronized (this) {
+            connection = null;
+            existing = end();
+        }
+        existing.forEach(key -> manager.unassign(key, this));
+        manager.onEnded(this, List.of());
     }
 
     /// Handles a closed connection, unless another one has replaced it. Ends the session

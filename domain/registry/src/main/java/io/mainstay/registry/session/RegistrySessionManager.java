@@ -167,12 +167,19 @@ public final class RegistrySessionManager {
         return registry.renew(key, 0, origin) == RenewOutcome.RENEWED;
     }
 
+    Optional<RegisteredInstance> findUnchanged(InstanceRegistration registration) {
+        return registry.instance(registration.key())
+                .filter(existing -> RegistrySession.isUnchanged(existing, registration));
+    }
+
+    /// @param mayAdopt whether an identical instance makes the registration unnecessary
     void register(
-            InstanceRegistration registration, ClientOrigin origin, Consumer<ChangeOutcome> done) {
-        Optional<RegisteredInstance> existing = registry.instance(registration.key());
-        if (existing.isPresent()
-                && RegistrySession.isUnchanged(existing.get(), registration)
-                && renew(registration.key(), origin)) {
+            InstanceRegistration registration,
+            ClientOrigin origin,
+            boolean mayAdopt,
+            Consumer<ChangeOutcome> done) {
+        Optional<RegisteredInstance> existing = findUnchanged(registration);
+        if (mayAdopt && existing.isPresent() && renew(registration.key(), origin)) {
             done.accept(new ChangeOutcome.Done(existing.get().revision()));
         } else {
             registry.register(registration, origin, done);

@@ -50,6 +50,14 @@ final class RegisteredService {
                 instance.status(), sign, (sum, change) -> sum + change == 0 ? null : sum + change);
     }
 
+    RegisteredService copy() {
+        RegisteredService copy = new RegisteredService();
+        copy.instances.addAll(instances);
+        copy.statusCounts.putAll(statusCounts);
+        copy.revision = revision;
+        return copy;
+    }
+
     /// Returns an immutable copy of the current state.
     ServiceInstancesView view(ServiceName name) {
         return new ServiceInstancesView(

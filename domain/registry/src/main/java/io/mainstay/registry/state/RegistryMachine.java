@@ -264,6 +264,15 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
         RegistrySnapshotCodec.write(protectionEnabled, services, out);
     }
 
+    /// Instances are immutable, so only the lists of them are copied.
+    @java.lang.Override
+    public FrozenState frozenState() {
+        boolean isProtected = protectionEnabled;
+        TreeMap<ServiceName, RegisteredService> frozen = new TreeMap<>(services);
+        frozen.replaceAll((_, service) -> service.copy());
+        return out -> RegistrySnapshotCodec.write(isProtected, frozen, out);
+    }
+
     @java.lang.Override
     public void restore(int version, ByteBuffer section) {
         TreeMap<ServiceName, RegisteredService> before = new TreeMap<>(services);

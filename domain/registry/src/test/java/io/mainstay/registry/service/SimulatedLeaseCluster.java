@@ -48,6 +48,8 @@ final class SimulatedLeaseCluster {
     /// The eviction time of each instance.
     final TreeMap<InstanceKey, Long> evictedAt = new TreeMap<>();
 
+    final Set<Integer> voters = new HashSet<>(Set.of(1, 2, 3, 4, 5));
+
     private final Map<Integer, Integer> leaders = new HashMap<>();
     private final TreeMap<Integer, Node> nodes = new TreeMap<>();
     private final Set<Integer> dead = new HashSet<>();
@@ -116,7 +118,7 @@ final class SimulatedLeaseCluster {
                                 log.add(evict);
                                 done.accept(new ChangeOutcome.Done(0));
                             });
-            leases.start(rpc, () -> Map.copyOf(leaders));
+            leases.start(rpc, () -> Map.copyOf(leaders), () -> voters);
             leaseRpc =
                     new LeaseRpcService(
                             nodeClock,
@@ -142,7 +144,7 @@ final class SimulatedLeaseCluster {
             nodes.put(id, new Node(id, config));
         }
         for (int group = 0; group < GROUPS; group++) {
-            lead(group, 1 + group % size);
+            lead(group, 1 + group % Math.min(size, voters.size()));
         }
     }
 

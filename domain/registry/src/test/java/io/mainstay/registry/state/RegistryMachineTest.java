@@ -285,4 +285,26 @@ class RegistryMachineTest {
                 });
         return bytes.toByteArray();
     }
+
+    @Test
+    void aFrozenStateIgnoresLaterCommands() {
+        RegistryMachine source = new RegistryMachine(_ -> {});
+        InstanceKey key = RegistryTestData.key("ORDERS", "a");
+        source.apply(
+                1,
+                1,
+                new RegistryCommand.Register(
+                        RegistryTestData.registration(
+                                key, ServiceInstanceStatus.UP, new LeaseTerms(1_000, 3_000))));
+        long digest = source.digest();
+        var frozen = source.frozenState();
+        source.apply(2, 2, new RegistryCommand.Cancel(key));
+        source.apply(3, 3, new RegistryCommand.EnableProtection(false));
+
+        ByteBuffer bytes = ByteBuffer.allocate(4_096);
+        frozen.snapshot(bytes::put);
+        source.restore(source.snapshotVersion(), bytes.flip());
+
+        assertThat(source.digest()).isEqualTo(digest);
+    }
 }

@@ -28,6 +28,10 @@ import java.util.function.Function;
 /// view. The full fetch of a large registry, including its hash, may be up to 500 ms stale.
 final class EurekaReadHandler {
 
+    /// A document is built in memory, at about 3 KB per instance. The minimum is the default of `registry.max-instances`.
+    private static final long MAX_DOCUMENT_INSTANCES =
+            Math.max(200_000, Runtime.getRuntime().maxMemory() / (8 << 10));
+
     private final Vertx vertx;
     private final ServiceRegistry registry;
     private final Clock clock;
@@ -43,6 +47,9 @@ final class EurekaReadHandler {
 
     void fetchAll(HttpServerRequest request, EurekaFormat format, String namespace) {
         RegistryView view = registry.view(namespace);
+        if (rejectIfTooLarge(request, view)) {
+            return;
+        }
         EurekaResponseCache cache = caches.of(view, format);
         long now = clock.nanoTime();
         boolean gzip = EurekaResponses.acceptsGzip(request);
@@ -60,6 +67,22 @@ final class EurekaReadHandler {
         }
     }
 
+    private static boolean rejectIfTooLarge(HttpServerRequest request, RegistryView view) {
+        long instances = 0;
+        for (int count : view.statusCounts().values()) {
+            instances += count;
+        }
+        if (instances <= MAX_DOCUMENT_INSTANCES) {
+            return false;
+        }
+        EurekaResponses.sendError(
+                request,
+                503,
+                "Fetch rejected: the namespace has %d instances, and this heap allows %d in one response. Fetch single services, or use the streaming protocol."
+                        .formatted(instances, MAX_DOCUMENT_INSTANCES));
+        return true;
+    }
+
     private static EurekaResponseBody buildFullBody(
             EurekaResponseCache cache, RegistryView view, long now, boolean gzip) {
         EurekaResponseBody cached = cache.freshFull(view, now);
@@ -74,6 +97,9 @@ final class EurekaReadHandler {
 
     void fetchDelta(HttpServerRequest request, EurekaFormat format, String namespace) {
         RegistryView view = registry.view(namespace);
+        if (rejectIfTooLarge(request, view)) {
+            return;
+        }
         EurekaResponses.sendDocument(
                 request, format, caches.of(view, format).delta(view, clock.nanoTime()));
     }

@@ -13,6 +13,7 @@ import io.mainstay.head.rpc.GrpcServer;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.Threads.Handle;
 import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.balance.ClientBalancer;
 import io.mainstay.registry.push.PushEngine;
 import io.mainstay.registry.session.RegistrySessionManager;
 import io.mainstay.registry.v1.ClientFrame;
@@ -57,6 +58,7 @@ public final class GrpcHead implements Head {
             ServiceRegistry registry,
             RegistrySessionManager sessions,
             PushEngine push,
+            ClientBalancer balancer,
             Authenticator authenticator,
             Platform platform)
             throws PortUnavailableException {
@@ -77,6 +79,8 @@ public final class GrpcHead implements Head {
                         return stream;
                     }
                 };
+        StreamRedirector redirector =
+                new StreamRedirector(platform.clock(), balancer, openStreams.all());
         Handle ticker =
                 platform.threads()
                         .every(
@@ -86,6 +90,7 @@ public final class GrpcHead implements Head {
                                     pending.tick();
                                     openStreams.tick();
                                     sessions.tick();
+                                    redirector.tick();
                                 });
         GrpcHead head =
                 new GrpcHead(

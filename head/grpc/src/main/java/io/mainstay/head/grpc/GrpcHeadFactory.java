@@ -12,6 +12,7 @@ import io.mainstay.head.base.PortAuthenticator;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.base.TlsSettings;
 import io.mainstay.registry.api.ServiceRegistry;
+import io.mainstay.registry.balance.ClientBalancer;
 import io.mainstay.registry.push.PushEngine;
 import io.mainstay.registry.service.RegistryService;
 import io.mainstay.registry.session.RegistrySessionManager;
@@ -72,6 +73,7 @@ public final class GrpcHeadFactory implements HeadFactory {
                         registry,
                         sessions,
                         services.get(PushEngine.class),
+                        services.get(ClientBalancer.class),
                         PortAuthenticator.of(context, AuthPort.GRPC),
                         context.platform());
         if (TLS.isEnabled(context.settings())) {

@@ -1,5 +1,6 @@
 package io.mainstay.head.grpc;
 
+import java.util.Collections;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -14,6 +15,11 @@ final class OpenRegistryStreams {
 
     void remove(RegistryStream stream) {
         streams.remove(stream);
+    }
+
+    /// Returns a live view.
+    Set<RegistryStream> all() {
+        return Collections.unmodifiableSet(streams);
     }
 
     int count() {

@@ -5,12 +5,14 @@ import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.InstanceRegistration;
 import io.mainstay.registry.api.RegisteredInstance.Endpoint;
 import io.mainstay.registry.api.ServiceInstanceStatus;
+import io.mainstay.registry.balance.ClientLoad;
 import io.mainstay.registry.push.ServiceDelta;
 import io.mainstay.registry.session.RegistrySession;
 import io.mainstay.registry.v1.Beat;
 import io.mainstay.registry.v1.Instance;
 import io.mainstay.registry.v1.Lost;
 import io.mainstay.registry.v1.Port;
+import io.mainstay.registry.v1.Redirect;
 import io.mainstay.registry.v1.Result;
 import io.mainstay.registry.v1.ServerFrame;
 import io.mainstay.registry.v1.Services;
@@ -161,5 +163,16 @@ final class RegistryFrameMapper {
                                         .setService(key.service())
                                         .setInstanceId(key.instanceId())));
         return ServerFrame.newBuilder().setLost(lost).build().toByteArray();
+    }
+
+    static byte[] redirect(String ownAddress, List<ClientLoad> targets) {
+        Redirect.Builder redirect = Redirect.newBuilder().setAddress(ownAddress);
+        for (ClientLoad target : targets) {
+            redirect.addTargets(
+                    Redirect.Target.newBuilder()
+                            .setNodeId(target.nodeId())
+                            .setAddress(target.address()));
+        }
+        return ServerFrame.newBuilder().setRedirect(redirect).build().toByteArray();
     }
 }

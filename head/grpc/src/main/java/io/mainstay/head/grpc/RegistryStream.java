@@ -77,6 +77,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
     /// Whether the Hello named no namespace.
     private volatile boolean isInHome;
 
+    private volatile boolean followsRedirects;
     private boolean sameCluster;
     private String userName = "";
     private String clientName = "a client";
@@ -124,7 +125,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
             return;
         }
         try {
-            List<InstanceKey> lost = current.renew();
+            List<InstanceKey> lost = frame.hasLeave() ? List.of() : current.renew();
             if (!lost.isEmpty()) {
                 send(RegistryFrameMapper.lost(lost));
             }
@@ -170,6 +171,10 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
                 current.cancel(key, responder(frame.getCancel().getRequestId()));
             }
             case DRAIN -> current.drain(responder(frame.getDrain().getRequestId()));
+            case LEAVE -> {
+                current.leave();
+                close(Status.OK);
+            }
             case SUBSCRIBE -> subscribe(current, frame.getSubscribe());
             case UNSUBSCRIBE -> {
                 PushSubscription old =
@@ -396,10 +401,21 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
                                         .setGraceMs(opened.terms().graceMs()))
                         .build()
                         .toByteArray());
+        followsRedirects = hello.getFollowsRedirects();
         // The client reconnected within the grace period, but the lease had already expired.
         if (!lost.isEmpty()) {
             send(RegistryFrameMapper.lost(lost));
         }
+    }
+
+    /// Sends a Redirect frame, and returns `false` if the client cannot move now.
+    boolean redirect(byte[] frame) {
+        RegistrySession current = followsRedirects ? session : null;
+        if (current == null || !current.isMovable()) {
+            return false;
+        }
+        send(frame);
+        return true;
     }
 
     /// Closes the stream if its user has lost access or the permission to register. Called by the

@@ -9,8 +9,11 @@ import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
+import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.rpc.RpcTransport;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
+import io.mainstay.registry.balance.ClientBalancer;
 import io.mainstay.registry.lease.InstanceProbe;
 import io.mainstay.registry.service.RegistryConfig;
 import io.mainstay.registry.service.RegistryGroups;
@@ -20,6 +23,7 @@ import io.mainstay.registry.session.RegistrySessionManager;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
 /// The gRPC head on a free loopback port, with real domains, raft groups and disk.
@@ -76,6 +80,11 @@ final class GrpcFixture implements AutoCloseable {
                         registry,
                         sessions,
                         registry.pushEngine(),
+                        new ClientBalancer(
+                                platform.clock(),
+                                new PeerRpc(RpcTransport.STANDALONE),
+                                () -> -1,
+                                _ -> Optional.empty()),
                         new AccessAuthenticator(access, false),
                         platform);
     }

@@ -1,0 +1,84 @@
+package io.mainstay.registry.balance;
+
+import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.rpc.RpcMethod;
+import io.mainstay.platform.Clock;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.IntFunction;
+import java.util.function.IntSupplier;
+
+/// Spreads streaming clients over the nodes. Each node reports its load to one coordinator, which
+/// responds with that node's [ClientMoves]. Reports expire, so a new coordinator needs no state.
+///
+/// [#report] is confined to one thread.
+public final class ClientBalancer {
+    public static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    private static final long REPORT_TTL_NANOS = 3 * INTERVAL.toNanos();
+
+    /// A node takes part once it has been fit for this many rounds in a row.
+    private static final int WARM_UP_ROUNDS = 3;
+
+    private static final RpcMethod<ClientLoad, ClientMoves> REPORT =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.REGISTRY_CLIENT_LOAD,
+                    INTERVAL.toMillis(),
+                    RpcMethod.Codec.ofFields((out, load) -> load.write(out), ClientLoad::read),
+                    RpcMethod.Codec.ofFields((out, moves) -> moves.write(out), ClientMoves::read));
+
+    private record Report(ClientLoad load, long arrivedNanos) {}
+
+    private final Clock clock;
+    private final PeerRpc rpc;
+    private final IntSupplier coordinator;
+    private final IntFunction<Optional<ClientLoad>> ownLoad;
+
+    /// By raft id. Guarded by this.
+    private final Map<Integer, Report> reports = new TreeMap<>();
+
+    private long fitRounds;
+
+    /// @param coordinator returns a raft id, or -1
+    /// @param ownLoad describes this node with that many clients; empty while it is not fit to take part
+    public ClientBalancer(
+            Clock clock,
+            PeerRpc rpc,
+            IntSupplier coordinator,
+            IntFunction<Optional<ClientLoad>> ownLoad) {
+        this.clock = clock;
+        this.rpc = rpc;
+        this.coordinator = coordinator;
+        this.ownLoad = ownLoad;
+        rpc.serve(REPORT, (node, load, done) -> done.accept(onReport(node, load)));
+    }
+
+    /// Reports this node's clients. Call it every [#INTERVAL].
+    ///
+    /// @param redirect receives this node's address and its moves, if there are any, on any thread
+    public void report(int clients, BiConsumer<String, ClientMoves> redirect) {
+        Optional<ClientLoad> own = ownLoad.apply(clients);
+        fitRounds = own.isPresent() ? fitRounds + 1 : 0;
+        if (fitRounds >= WARM_UP_ROUNDS) {
+            ClientLoad load = own.orElseThrow();
+            rpc.call(
+                    coordinator.getAsInt(),
+                    REPORT,
+                    load,
+                    response ->
+                            response.filter(moves -> moves.count() > 0)
+                                    .ifPresent(moves -> redirect.accept(load.address(), moves)));
+        }
+    }
+
+    private synchronized ClientMoves onReport(int node, ClientLoad load) {
+        long now = clock.nanoTime();
+        reports.put(node, new Report(load, now));
+        reports.values().removeIf(report -> now - report.arrivedNanos() > REPORT_TTL_NANOS);
+        return ClientMoves.plan(load, reports.values().stream().map(Report::load).toList());
+    }
+}
