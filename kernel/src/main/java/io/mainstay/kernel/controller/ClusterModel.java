@@ -199,7 +199,10 @@ final class ClusterModel {
                     return false;
                 }
             }
-            return intent.isActive() && replicas.size() % 2 == 1;
+            // Spreading the sole voters of two nodes would make the failure of either an outage.
+            return intent.isActive()
+                    && replicas.size() % 2 == 1
+                    && (replicas.size() > 1 || intent.factor() == 1);
         }
 
         /// Whether most of the possible voters are up, without which no move makes progress.

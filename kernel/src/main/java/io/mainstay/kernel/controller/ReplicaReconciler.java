@@ -131,7 +131,9 @@ final class ReplicaReconciler {
         for (RaftGroup replica : groups.hosted(GroupKind.DATA)) {
             DataGroup group = intent.find(replica.id());
             if (group == null
-                    || (group.isActive() && !context.isAlone() && isObsolete(group, replica))) {
+                    || (group.state() != DataGroup.State.CREATING
+                            && !context.isAlone()
+                            && isObsolete(group, replica))) {
                 ids.add(replica.id());
             }
         }

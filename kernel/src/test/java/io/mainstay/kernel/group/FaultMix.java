@@ -77,6 +77,9 @@ public final class FaultMix {
     /// Number of nodes that bootstrap the cluster; the others join it. 0 means all.
     int bootstrapNodes;
 
+    /// Number of nodes that start with replicas of the data groups.
+    int nodesWithData = Integer.MAX_VALUE;
+
     /// Mean time between two changes of the voters of a group.
     int votersMs;
 

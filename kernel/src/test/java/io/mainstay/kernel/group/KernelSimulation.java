@@ -7,7 +7,9 @@ import org.apache.kafka.common.Uuid;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
@@ -18,12 +20,18 @@ import java.util.random.RandomGenerator;
 /// every JVM.
 public final class KernelSimulation {
 
-    private static final int GROUPS = 4;
+    /// The data groups that a cluster starts with.
+    static final int DATA_GROUPS = 3;
+
+    private static final int GROUPS = 1 + DATA_GROUPS;
     private static final long CONVERGENCE_TIMEOUT_NANOS = 60_000 * SimScheduler.MS;
 
     final SimScheduler scheduler = new SimScheduler();
     final int nodes;
-    final int groupCount = GROUPS;
+
+    /// The bound of the group ids.
+    final int groupCount;
+
     final SimChecker checker;
     final SimNetwork network;
     final SimWorkload workload;
@@ -33,16 +41,24 @@ public final class KernelSimulation {
     private final RandomGenerator random;
     private final List<SimNode> members = new ArrayList<>();
     private final List<SimClients> clients = new ArrayList<>();
+    private final Set<Integer> absent = new HashSet<>();
     private boolean healed;
 
     final NodeLossScenario nodeLoss = new NodeLossScenario(this);
-    private final ReplicaMoveScenario replicaMoves = new ReplicaMoveScenario(this);
+    private final ReplicaMoveScenario replicaMoves;
 
-    private KernelSimulation(
-            long seed, int nodes, FaultMix mix, SimWorkload workload, PlantedBug plant) {
+    KernelSimulation(
+            long seed,
+            int nodes,
+            int groupCount,
+            FaultMix mix,
+            SimWorkload workload,
+            PlantedBug plant) {
         this.random = new SplittableRandom(seed);
         this.nodes = nodes;
-        this.checker = new SimChecker(GROUPS, workload);
+        this.groupCount = groupCount;
+        this.replicaMoves = new ReplicaMoveScenario(this);
+        this.checker = new SimChecker(groupCount, workload);
         this.mix = mix;
         this.workload = workload;
         this.plant = plant;
@@ -72,7 +88,8 @@ public final class KernelSimulation {
     /// @throws SimulationFailure if an invariant is violated
     public static Report run(
             long seed, int nodes, FaultMix mix, SimWorkload workload, PlantedBug plant) {
-        KernelSimulation simulation = new KernelSimulation(seed, nodes, mix, workload, plant);
+        KernelSimulation simulation =
+                new KernelSimulation(seed, nodes, GROUPS, mix, workload, plant);
         try (QuietLog quiet = new QuietLog()) {
             simulation.run();
         } catch (SimulationFailure e) {
@@ -95,18 +112,7 @@ public final class KernelSimulation {
             }
         }
         clients.forEach(SimClients::start);
-        scheduleFault(mix.partitionMs, this::partition);
-        scheduleFault(mix.killMs, () -> crash(randomNode(), false));
-        scheduleFault(mix.powerMs, () -> crash(randomNode(), true));
-        scheduleFault(mix.blackoutMs, () -> members.forEach(member -> crash(member, true)));
-        scheduleFault(mix.stallMs, () -> randomNode().stall(random.nextInt(mix.maxStallMs)));
-        scheduleFault(mix.resignMs, this::resign);
-        scheduleFault(mix.throwMs, this::injectException);
-        scheduleFault(mix.disconnectMs, network::dropConnections);
-        scheduleFault(mix.votersMs, this::changeVoters);
-        scheduleFault(
-                4_000,
-                () -> randomNode().clock.set(random.nextInt(-mix.clockJumpMs, mix.clockJumpMs)));
+        scheduleFaults();
         if (mix.nodeLossMs > 0) {
             nodeLoss.schedule(1 + random.nextInt(nodes - 1), mix.nodeLossMs * SimScheduler.MS);
         }
@@ -122,7 +128,22 @@ public final class KernelSimulation {
         converge(scheduler.now() + CONVERGENCE_TIMEOUT_NANOS);
     }
 
-    private void scheduleFault(int meanMs, Runnable fault) {
+    void scheduleFaults() {
+        scheduleFault(mix.partitionMs, this::partition);
+        scheduleFault(mix.killMs, () -> crash(randomNode(), false));
+        scheduleFault(mix.powerMs, () -> crash(randomNode(), true));
+        scheduleFault(mix.blackoutMs, () -> members.forEach(member -> crash(member, true)));
+        scheduleFault(mix.stallMs, () -> randomNode().stall(random.nextInt(mix.maxStallMs)));
+        scheduleFault(mix.resignMs, this::resign);
+        scheduleFault(mix.throwMs, this::injectException);
+        scheduleFault(mix.disconnectMs, network::dropConnections);
+        scheduleFault(mix.votersMs, this::changeVoters);
+        scheduleFault(
+                4_000,
+                () -> randomNode().clock.set(random.nextInt(-mix.clockJumpMs, mix.clockJumpMs)));
+    }
+
+    void scheduleFault(int meanMs, Runnable fault) {
         if (meanMs <= 0) {
             return;
         }
@@ -169,8 +190,28 @@ public final class KernelSimulation {
         scheduler.schedule((5 + random.nextInt(400)) * SimScheduler.MS, () -> restart(member));
     }
 
+    /// Cuts a node's power and keeps it down, or starts it.
+    void setAbsent(int id, boolean isAbsent) {
+        if (isAbsent) {
+            absent.add(id);
+            node(id).crash(true);
+        } else {
+            absent.remove(id);
+            restart(node(id));
+        }
+    }
+
+    /// Returns a node for a client of the group. If only some nodes host data, it is one of the group's.
+    int pickNode(int group, RandomGenerator source) {
+        List<SimNode> hosts =
+                mix.nodesWithData >= nodes
+                        ? members
+                        : members.stream().filter(member -> member.hosts(group)).toList();
+        return hosts.isEmpty() ? 1 : hosts.get(source.nextInt(hosts.size())).id;
+    }
+
     private void restart(SimNode member) {
-        if (!member.up && !nodeLoss.isLost(member.id)) {
+        if (!member.up && !absent.contains(member.id) && !nodeLoss.isLost(member.id)) {
             runUnchecked(member::start);
         }
     }
@@ -249,7 +290,7 @@ public final class KernelSimulation {
         randomNode().injectFault(random.nextInt(GROUPS), parts[random.nextInt(parts.length)]);
     }
 
-    private void heal() {
+    void heal() {
         healed = true;
         members.forEach(member -> member.faultInjectors.forEach(FaultInjector::disarm));
         mix.heal();
@@ -266,7 +307,9 @@ public final class KernelSimulation {
             }
             boolean all = true;
             for (SimClients group : clients) {
-                all &= group.hasConverged() && group.areAllCompleted();
+                all &=
+                        group.hasConverged(node -> !nodeLoss.isLost(node))
+                                && group.areAllCompleted();
             }
             for (SimNode member : members) {
                 // No reservation for a large command is left behind.

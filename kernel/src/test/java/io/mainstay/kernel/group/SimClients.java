@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 
 /// The simulated clients of one raft group. They send commands and reads to random replicas, mostly
@@ -43,10 +44,10 @@ final class SimClients {
     }
 
     private void operate() {
-        int picked = random.nextInt(4) == 0 ? 1 + random.nextInt(simulation.nodes) : assumedLeader;
+        int picked = random.nextInt(4) == 0 ? simulation.pickNode(group, random) : assumedLeader;
         SimNode member = simulation.node(picked);
         if (!member.hosts(group)) {
-            assumedLeader = 1 + random.nextInt(simulation.nodes);
+            assumedLeader = simulation.pickNode(group, random);
             return;
         }
         if (random.nextDouble() < simulation.mix.readShare) {
@@ -55,7 +56,7 @@ final class SimClients {
             int commands = 1 + (random.nextInt(6) == 0 ? random.nextInt(6) : 0);
             if (random.nextDouble() < simulation.mix.submitShare) {
                 // Submit at whichever node the client is connected to.
-                SimNode any = simulation.node(1 + random.nextInt(simulation.nodes));
+                SimNode any = simulation.node(simulation.pickNode(group, random));
                 if (any.hosts(group)) {
                     propose(any, Durability.QUORUM_FSYNC, true, commands, () -> {});
                     any.afterStep();
@@ -169,7 +170,7 @@ final class SimClients {
                 checker.onRejected(group, names);
                 if (refused.reason() == ProposalOutcome.Reason.NOT_LEADER
                         && member.id == assumedLeader) {
-                    assumedLeader = 1 + random.nextInt(simulation.nodes);
+                    assumedLeader = simulation.pickNode(group, random);
                 }
             }
             case ProposalOutcome.Unknown unknown -> checker.counts.unknown += names.size();
@@ -209,15 +210,14 @@ final class SimClients {
 
     /// Whether, after healing, a probe command was applied and all replicas have published it and
     /// have the same state.
-    boolean hasConverged() {
+    boolean hasConverged(IntPredicate isReplica) {
         if (!probeApplied) {
             probe();
             return false;
         }
         long end = checker.acknowledged(group);
         for (int node = 1; node <= simulation.nodes; node++) {
-            if (!simulation.nodeLoss.isLost(node)
-                    && simulation.node(node).publishedOffsets[group] < end) {
+            if (isReplica.test(node) && simulation.node(node).publishedOffsets[group] < end) {
                 return false;
             }
         }

@@ -99,7 +99,11 @@ final class SimNetwork {
 
             @Override
             public List<Integer> peers() {
-                return members.stream().map(other -> other.id).filter(id -> id != from.id).toList();
+                return members.stream()
+                        .filter(other -> other.incarnation > 0 || other.id <= mix.nodesWithData)
+                        .map(other -> other.id)
+                        .filter(id -> id != from.id)
+                        .toList();
             }
 
             @Override
@@ -309,6 +313,10 @@ final class SimNetwork {
                         });
             }
         }
+    }
+
+    boolean isPartitioned(int from, int to) {
+        return partitioned[from][to];
     }
 
     void isolate(int node) {

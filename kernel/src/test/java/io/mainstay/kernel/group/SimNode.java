@@ -105,18 +105,6 @@ public final class SimNode {
         }
     }
 
-    /// Counts the commands of an entry, whichever machine they are for.
-    static final class CommandPosition {
-        private long lastOffset = -1;
-        private int index;
-
-        int next(long offset) {
-            index = offset == lastOffset ? index + 1 : 0;
-            lastOffset = offset;
-            return index;
-        }
-    }
-
     public static InitialVoters voters(int nodes) {
         List<Voter> all = new ArrayList<>();
         for (int node = 1; node <= nodes; node++) {
@@ -138,7 +126,7 @@ public final class SimNode {
             new NodeIdentity(
                             NodeIdentity.FORMAT,
                             id,
-                            simulation.groupCount - 1,
+                            id <= simulation.mix.nodesWithData ? KernelSimulation.DATA_GROUPS : 0,
                             0,
                             "simulated",
                             new Uuid(77, id),
@@ -156,7 +144,7 @@ public final class SimNode {
         RaftGroupsConfig config =
                 new RaftGroupsConfig(
                         id,
-                        simulation.groupCount - 1,
+                        KernelSimulation.DATA_GROUPS,
                         simulation.mix.snapshotBytes / 2
                                 + random.nextInt(simulation.mix.snapshotBytes),
                         Duration.ofMillis(200 + random.nextInt(2_000)),
@@ -212,6 +200,7 @@ public final class SimNode {
         faultInjectors.get(group).disarm();
         publishedOffsets[group] = -1;
         rebuildsSeen[group] = 0;
+        positions[group].next(-1);
         List<StateMachine<?, ?>> watched = new ArrayList<>();
         for (StateMachine<?, ?> machine : simulation.workload.machines(host, group)) {
             if (machine instanceof PayloadMachine shelf) {

@@ -1,0 +1,471 @@
+package io.mainstay.kernel.group;
+
+import io.mainstay.kernel.cluster.ClusterMember;
+import io.mainstay.kernel.cluster.ClusterMembers;
+import io.mainstay.kernel.cluster.MemberCommand;
+import io.mainstay.kernel.cluster.MembersMachine;
+import io.mainstay.kernel.cluster.VoterPlan;
+import io.mainstay.kernel.controller.ClusterProbe;
+import io.mainstay.kernel.controller.PlacementConfig;
+import io.mainstay.kernel.controller.PlacementService;
+import io.mainstay.kernel.placement.DataGroup;
+import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.kernel.placement.DataGroupsMachine;
+import io.mainstay.kernel.placement.GroupState;
+
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Grows a simulated cluster from one node, while nodes leave, are lost, stay down, crash and are
+/// partitioned. Each node runs the production [PlacementService]; this class plays the operator.
+final class PlacementSimulation implements SimWorkload {
+    private static final long MS = SimScheduler.MS;
+    private static final long CONVERGENCE_TIMEOUT_MS = 120_000;
+    private static final int MAX_GROUPS_PER_NODE = 30;
+    private static final int MIN_MEMBERS = 4;
+    private static final PlacementConfig CONFIG =
+            new PlacementConfig(
+                    true,
+                    1,
+                    true,
+                    4,
+                    Duration.ofSeconds(3),
+                    Duration.ofMillis(1_500),
+                    Duration.ofMillis(200));
+
+    /// Distorts the intent as one node sees it, to plant a bug.
+    interface IntentBug {
+        IntentBug NONE = (_, group) -> group;
+
+        DataGroup distort(int node, DataGroup group);
+    }
+
+    /// @param trace the same for the same seed
+    record Summary(
+            long trace,
+            long simulatedMs,
+            int groups,
+            int moves,
+            int redirects,
+            int left,
+            int lost,
+            long acknowledged) {}
+
+    private record Meta(MembersMachine members, DataGroupsMachine groups) {}
+
+    private final KernelSimulation simulation;
+    private final RandomGenerator random;
+    private final IntentBug bug;
+    private final PayloadWorkload payloads = new PayloadWorkload();
+    private final PlacementChecker checker;
+    private final Map<Integer, Meta> metas = new TreeMap<>();
+    private final Map<Integer, PlacementService> services = new TreeMap<>();
+    private final Map<Integer, SimClients> clients = new TreeMap<>();
+    private final Set<Integer> lost = new TreeSet<>();
+
+    // The latest state of `meta` that any node has published.
+    private long metaOffset = -1;
+    private ClusterMembers members = ClusterMembers.NONE;
+    private DataGroups intent = DataGroups.initial(KernelSimulation.DATA_GROUPS);
+
+    private int invited = 1;
+    private int started;
+    private int departures;
+
+    /// The node that is leaving or lost, and still a member; 0 for none.
+    private int departing;
+
+    private PlacementSimulation(long seed, int nodes, int chaosMs, IntentBug bug) {
+        FaultMix mix = FaultMix.withGoodClocks(chaosMs, 150);
+        mix.bootstrapNodes = 1;
+        mix.nodesWithData = VoterPlan.REPLICAS;
+        mix.blackoutMs = 15_000;
+        mix.killMs = 12_000 / nodes;
+        mix.powerMs = 12_000 / nodes;
+        mix.snapshotBytes = 60_000;
+        this.simulation =
+                new KernelSimulation(
+                        seed, nodes, MAX_GROUPS_PER_NODE * nodes, mix, this, PlantedBug.NONE);
+        this.random = new SplittableRandom(~seed);
+        this.bug = bug;
+        this.checker = new PlacementChecker(simulation, lost);
+    }
+
+    /// @throws SimulationFailure if an invariant is violated
+    static Summary run(long seed, int nodes, int chaosMs, IntentBug bug) {
+        try (QuietLog quiet = new QuietLog()) {
+            return new PlacementSimulation(seed, nodes, chaosMs, bug).run();
+        } catch (SimulationFailure e) {
+            throw new SimulationFailure("seed %d: %s".formatted(seed, e.getMessage()), e);
+        }
+    }
+
+    private Summary run() {
+        int chaosMs = simulation.mix.chaosMs;
+        IntStream.rangeClosed(1, simulation.nodes).forEach(id -> simulation.setAbsent(id, true));
+        simulation.setAbsent(++started, false);
+        simulation.scheduleFaults();
+        simulation.scheduleFault(
+                chaosMs / 2 / simulation.nodes,
+                () -> invited = Math.min(simulation.nodes, invited + 1));
+        simulation.scheduleFault(1_500, this::depart);
+        simulation.scheduleFault(5_000, this::stayDown);
+        while (nowMs() < chaosMs) {
+            advance();
+        }
+        invited = simulation.nodes;
+        simulation.heal();
+        for (String pending = pendingWork(); !pending.isEmpty(); pending = pendingWork()) {
+            SimChecker.require(
+                    nowMs() < chaosMs + CONVERGENCE_TIMEOUT_MS, "no convergence: %s", pending);
+            advance();
+        }
+        running().forEach(SimNode::checkPayloads);
+        return new Summary(
+                simulation.scheduler.trace(),
+                nowMs(),
+                intent.byId().size(),
+                checker.moves,
+                checker.redirects,
+                members.former().size() - lost.size(),
+                lost.size(),
+                simulation.checker.counts.acknowledged);
+    }
+
+    private long nowMs() {
+        return simulation.scheduler.now() / MS;
+    }
+
+    private List<SimNode> running() {
+        return IntStream.rangeClosed(1, started)
+                .mapToObj(simulation::node)
+                .filter(node -> node.up)
+                .toList();
+    }
+
+    /// Runs 100 ms.
+    private void advance() {
+        for (int i = 0; i < 10; i++) {
+            long until = simulation.scheduler.now() + 10 * MS;
+            while (simulation.scheduler.step(until)) {
+                // Each event checks the invariants of the logs.
+            }
+            readMeta();
+            checker.check(intent, running());
+        }
+        for (int group : intent.ids()) {
+            if (!clients.containsKey(group)) {
+                clients.put(
+                        group,
+                        new SimClients(simulation, new SplittableRandom(random.nextLong()), group));
+                clients.get(group).start();
+            }
+        }
+        while (started < members.lastNode()) {
+            simulation.setAbsent(++started, false);
+        }
+        if (members.former().containsKey(departing)) {
+            simulation.setAbsent(departing, true);
+            departing = 0;
+        }
+        running().stream().filter(node -> node.group(0).isActiveLeader()).forEach(this::operate);
+    }
+
+    private void readMeta() {
+        for (SimNode node : running()) {
+            if (node.publishedOffsets[0] > metaOffset) {
+                metaOffset = node.publishedOffsets[0];
+                members = metas.get(node.id).members.members();
+                intent = metas.get(node.id).groups.view();
+            }
+        }
+    }
+
+    /// Changes the membership and the voters of `meta`, through its leader.
+    private void operate(SimNode leader) {
+        List<Integer> voters = leader.group(0).status().voters();
+        int next = members.lastNode() + 1;
+        if (next == 1) {
+            propose(leader, new MemberCommand.Started(member(1)));
+        } else if (next <= invited) {
+            propose(
+                    leader,
+                    new MemberCommand.Invite("token " + next, Long.MAX_VALUE),
+                    new MemberCommand.Join("token " + next, member(next)));
+        }
+        if (departing != 0) {
+            continueDeparture(leader, voters);
+        }
+        Set<Integer> reachable = new HashSet<>(leader.groups.followers(0));
+        reachable.removeAll(lost);
+        VoterPlan.Change change =
+                VoterPlan.nextChange(members.byNode().values(), reachable, voters);
+        if (change != null && next > 1) {
+            var unused =
+                    leader.groups.changeVoter(
+                            0,
+                            leader.group(0).leaderTerm(),
+                            change.node(),
+                            member(change.node()).directory(),
+                            change.add());
+        }
+        var unused = services.get(leader.id).ensureGroups(random.nextBoolean() ? 1 : 5);
+        leader.afterStep();
+    }
+
+    /// A lost node is removed only after its replicas were rebuilt without the operator.
+    private void continueDeparture(SimNode leader, List<Integer> metaVoters) {
+        boolean isLost = lost.contains(departing);
+        if (!isLost && !members.byNode().get(departing).isLeaving()) {
+            propose(leader, new MemberCommand.Started(member(departing).withLeaving(1, false)));
+        } else if (isLost
+                ? groupsOn(departing).noneMatch(group -> group.factor() == 3)
+                : groupsOn(departing).findAny().isEmpty() && !metaVoters.contains(departing)) {
+            propose(leader, new MemberCommand.Leave(departing));
+        }
+    }
+
+    private Stream<DataGroup> groupsOn(int node) {
+        return intent.byId().values().stream()
+                .filter(
+                        group ->
+                                group.replicas().contains(node) || group.outgoing().contains(node));
+    }
+
+    private static ClusterMember member(int id) {
+        return new ClusterMember(
+                id,
+                "n" + id,
+                new Uuid(77, id).toString(),
+                "",
+                new TreeMap<>(),
+                "zone " + id % 4,
+                "",
+                FormatLevel.NEWEST);
+    }
+
+    private static void propose(SimNode leader, MemberCommand... commands) {
+        Proposal proposal = new Proposal(Durability.QUORUM_FSYNC, _ -> {});
+        for (MemberCommand command : commands) {
+            proposal.add(MachineId.MEMBERS, MemberCommand.LEVEL, MemberCommand.encode(command));
+        }
+        leader.group(0).propose(proposal);
+    }
+
+    private int randomMember() {
+        List<Integer> ids = members.byNode().keySet().stream().filter(id -> id <= started).toList();
+        return ids.isEmpty() ? 1 : ids.get(random.nextInt(ids.size()));
+    }
+
+    /// Lets nodes leave and be lost in turn.
+    private void depart() {
+        if (departing != 0 || members.byNode().size() <= MIN_MEMBERS) {
+            return;
+        }
+        departing = randomMember();
+        if (departures++ % 2 == 0 && leavesQuorums(departing)) {
+            lost.add(departing);
+            simulation.setAbsent(departing, true);
+        }
+    }
+
+    /// Whether every group survives the loss of the node, except those with their only replica there.
+    private boolean leavesQuorums(int node) {
+        return groupsOn(node)
+                        .allMatch(
+                                group ->
+                                        group.factor() == 1
+                                                ? !group.moving()
+                                                : !group.isActive() || checker.isRedundant(group))
+                && running().stream()
+                        .map(each -> each.group(0))
+                        .anyMatch(
+                                meta ->
+                                        meta.isActiveLeader()
+                                                && meta.status().voters().size() > 3
+                                                && members.byNode()
+                                                        .keySet()
+                                                        .containsAll(meta.status().voters()));
+    }
+
+    /// Stops a node for long enough that moves are cancelled, and often that its replicas are rebuilt.
+    private void stayDown() {
+        int node = randomMember();
+        if (members.byNode().size() >= MIN_MEMBERS) {
+            simulation.setAbsent(node, true);
+            simulation.scheduler.schedule(
+                    random.nextInt(2_000, 7_000) * MS,
+                    () ->
+                            simulation.setAbsent(
+                                    node,
+                                    lost.contains(node) || members.former().containsKey(node)));
+        }
+    }
+
+    /// Describes what keeps the cluster from being complete and balanced; empty if nothing does.
+    private String pendingWork() {
+        List<SimNode> running = running();
+        for (DataGroup group : intent.byId().values()) {
+            List<SimNode> hosts = running.stream().filter(node -> node.hosts(group.id())).toList();
+            boolean isDone =
+                    group.state() == DataGroup.State.LOST
+                            ? hosts.isEmpty()
+                            : !group.moving()
+                                    && group.replicas().size()
+                                            == Math.min(
+                                                    group.factor(),
+                                                    VoterPlan.voterCount(running.size()))
+                                    && hosts.stream()
+                                            .map(node -> node.id)
+                                            .toList()
+                                            .containsAll(group.replicas())
+                                    && hosts.stream()
+                                            .allMatch(
+                                                    node ->
+                                                            group.keepsReplicaOn(node.id)
+                                                                    && node.group(group.id())
+                                                                            .status()
+                                                                            .voters()
+                                                                            .equals(
+                                                                                    group
+                                                                                            .replicas()));
+            if (!isDone) {
+                return group
+                        + hosts.stream()
+                                .map(
+                                        node ->
+                                                "\n  node "
+                                                        + node.id
+                                                        + " "
+                                                        + node.group(group.id()).status())
+                                .collect(Collectors.joining())
+                        + "\n  lost "
+                        + lost
+                        + ", departing "
+                        + departing;
+            }
+        }
+        if (started < simulation.nodes
+                || departing != 0
+                || running.size() != members.byNode().size()) {
+            return "members " + members.byNode().keySet() + ", departing " + departing;
+        }
+        if (intent.requestedFactors().size() < 2
+                || !running.stream().allMatch(node -> services.get(node.id).isBalanced())) {
+            return "not balanced";
+        }
+        List<Integer> behind =
+                intent.ids().stream()
+                        .filter(
+                                id ->
+                                        !clients.get(id).hasConverged(intent.hostsOf(id)::contains)
+                                                || !clients.get(id).areAllCompleted())
+                        .toList();
+        return behind.isEmpty() ? "" : "clients of the groups " + behind;
+    }
+
+    @Override
+    public List<StateMachine<?, ?>> machines(SimHost host, int group) {
+        if (group != 0) {
+            return payloads.machines(host, group);
+        }
+        Meta meta =
+                new Meta(
+                        new MembersMachine(),
+                        new DataGroupsMachine(() -> KernelSimulation.DATA_GROUPS));
+        metas.put(host.node(), meta);
+        return List.of(meta.members, meta.groups);
+    }
+
+    /// Unlike a real node, this one does not wait for `meta`, so the service also sees its replay.
+    @Override
+    public void onNodeStarted(SimHost host) {
+        Meta meta = metas.get(host.node());
+        host.groups().setReplicaHints(group -> meta.groups.view().hostsOf(group));
+        PlacementService service =
+                new PlacementService(
+                        host.groups(),
+                        () -> distorted(host.node(), meta.groups.view()),
+                        new Probe(host.node(), meta.members),
+                        CONFIG,
+                        host.platform().clock());
+        services.put(host.node(), service);
+        host.every(20 * MS, service::tick);
+        host.every(1_000 * MS, simulation.node(host.node())::checkPayloads);
+    }
+
+    private DataGroups distorted(int node, DataGroups view) {
+        if (bug == IntentBug.NONE) {
+            return view;
+        }
+        SortedMap<Integer, DataGroup> groups = new TreeMap<>(view.byId());
+        groups.replaceAll((_, group) -> bug.distort(node, group));
+        return new DataGroups(
+                groups,
+                view.initialCount(),
+                view.lastId(),
+                view.minFactor(),
+                view.requestedFactors(),
+                view.acceptsReplicas(),
+                view.rebalancing());
+    }
+
+    @Override
+    public Command command(int group, long number, RandomGenerator source) {
+        return payloads.command(group, number, source);
+    }
+
+    @Override
+    public boolean repeatsCommands() {
+        return true;
+    }
+
+    private final class Probe implements ClusterProbe {
+        private final int self;
+        private final MembersMachine machine;
+
+        Probe(int self, MembersMachine machine) {
+            this.self = self;
+            this.machine = machine;
+        }
+
+        @Override
+        public boolean isPlacementEnabled() {
+            return true;
+        }
+
+        @Override
+        public ClusterMembers members() {
+            return machine.members();
+        }
+
+        @Override
+        public boolean isUp(int node) {
+            return simulation.node(node).up && !simulation.network.isPartitioned(node, self);
+        }
+
+        @Override
+        public long freeBytes(int node) {
+            return Long.MAX_VALUE;
+        }
+
+        @Override
+        public @Nullable GroupState group(int id) {
+            return null;
+        }
+    }
+}
