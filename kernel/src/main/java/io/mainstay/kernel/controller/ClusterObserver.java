@@ -9,6 +9,7 @@ import io.mainstay.kernel.placement.GroupState;
 
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,8 +32,9 @@ final class ClusterObserver {
     private final PlacementContext context;
     private final PlacementConfig config;
     private final Map<Integer, Long> downNanos = new HashMap<>();
+    private final Set<Integer> seenUp = new HashSet<>();
     private Map<Integer, Load> loads = Map.of();
-    private Set<Integer> usable = Set.of();
+    private Map<Integer, Hosting> usable = Map.of();
     private long usableSince;
     private long observedAt;
     private long sampledAt;
@@ -55,22 +57,19 @@ final class ClusterObserver {
         observedAt = now;
         Set<Integer> members = context.probe.members().byNode().keySet();
         downNanos.keySet().retainAll(members);
+        seenUp.retainAll(members);
         for (int node : members) {
             if (isUp(node)) {
                 downNanos.remove(node);
+                seenUp.add(node);
             } else {
                 downNanos.merge(node, elapsed, Long::sum);
             }
         }
-        Set<Integer> nowUsable =
-                members.stream().filter(this::isRegistered).collect(Collectors.toSet());
-        boolean isJoining =
-                members.stream()
-                        .anyMatch(
-                                node ->
-                                        !isRegistered(node)
-                                                && liveness(node).compareTo(Liveness.DOWN) < 0);
-        if (isJoining || !nowUsable.equals(usable)) {
+        Map<Integer, Hosting> nowUsable =
+                context.probe.members().byNode().values().stream()
+                        .collect(Collectors.toMap(ClusterMember::node, this::hosting));
+        if (!areAllRegistered() || !nowUsable.equals(usable)) {
             usable = nowUsable;
             usableSince = now;
         }
@@ -99,16 +98,18 @@ final class ClusterObserver {
         loads = sampled;
     }
 
-    /// Whether no node has joined or left recently.
+    /// Whether no node has joined, left or begun to leave recently.
     boolean isMembershipStable() {
         return observedAt - usableSince >= config.balanceAfter().toNanos();
     }
 
-    /// Whether every member that is up has reported if it may host replicas.
+    /// Whether every member is down, or has been seen and has reported if it may host replicas.
     boolean areAllRegistered() {
         return context.probe.members().byNode().keySet().stream()
                 .allMatch(
-                        node -> isRegistered(node) || liveness(node).compareTo(Liveness.DOWN) >= 0);
+                        node ->
+                                (isRegistered(node) && seenUp.contains(node))
+                                        || liveness(node).compareTo(Liveness.DOWN) >= 0);
     }
 
     private boolean isRegistered(int node) {
@@ -119,7 +120,7 @@ final class ClusterObserver {
         return node == context.self || context.probe.isUp(node);
     }
 
-    PlanInput input(boolean balance, boolean addGroups) {
+    PlanInput input(boolean balance, boolean isStable) {
         Collection<ClusterMember> members = context.probe.members().byNode().values();
         List<PlanInput.Node> nodes =
                 members.size() < 2
@@ -140,7 +141,7 @@ final class ClusterObserver {
                 VoterPlan.voterCount(members),
                 config.maxMovesPerNode(),
                 balance,
-                addGroups);
+                isStable);
     }
 
     private PlanInput.Node describe(ClusterMember member) {

@@ -74,7 +74,7 @@ final class PlacementPlanner {
             balancer.evenOutCounts();
         }
         boolean isComplete = admitMoves(repaired);
-        addGroups(isComplete && input.addGroups());
+        addGroups(isComplete && input.isStable());
         if (input.balance() && admitted.isEmpty() && input.intent().isSettled()) {
             admitted.addAll(balancer.evenOutUsage());
         }
@@ -179,7 +179,9 @@ final class PlacementPlanner {
             boolean isDead = host.node.liveness() == Liveness.DEAD;
             boolean isUnwanted =
                     !host.wantsReplicas()
-                            && (!host.isUp() || group.replicas.stream().allMatch(Host::isUp));
+                            && (!host.isUp()
+                                    || (input.isStable()
+                                            && group.replicas.stream().allMatch(Host::isUp)));
             if ((isDead || isUnwanted)
                     && model.bestTarget(group, host) instanceof Host target
                     && (isDead

@@ -38,7 +38,7 @@ public final class PlacementService implements GroupProvisioner, AutoCloseable {
     private final MoveExecutor moves;
     private final GroupRequests requests;
     private volatile Threads.@Nullable Ticker ticker;
-    private boolean isMinFactorStored;
+    private volatile boolean isMinFactorStored;
 
     /// @param intent returns this node's view; call [#wakeUp] when it changes
     public PlacementService(
@@ -104,7 +104,9 @@ public final class PlacementService implements GroupProvisioner, AutoCloseable {
                                             context.self, config.acceptsReplicas())));
         }
         // Only once, or nodes with different settings would overwrite each other forever.
-        isMinFactorStored |= config.minFactor() == 0 || config.minFactor() == intent.minFactor();
+        if (config.minFactor() == 0 || config.minFactor() == intent.minFactor()) {
+            isMinFactorStored = true;
+        }
         if (!isMinFactorStored) {
             context.start(
                     "store the minimum factor",
@@ -116,7 +118,10 @@ public final class PlacementService implements GroupProvisioner, AutoCloseable {
 
     @Override
     public CompletableFuture<Integer> ensureGroups(int requestedFactor) {
-        CompletableFuture<Integer> factor = requests.ensureGroups(requestedFactor);
+        int effective = context.intent().effectiveFactor(requestedFactor);
+        CompletableFuture<Integer> factor =
+                requests.ensureGroups(
+                        isMinFactorStored ? effective : Math.max(effective, config.minFactor()));
         if (!factor.isDone()) {
             wakeUp();
         }

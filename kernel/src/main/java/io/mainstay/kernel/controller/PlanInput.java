@@ -13,7 +13,8 @@ import java.util.Set;
 /// @param maxVoters the most voters that a group may have in a cluster of this size
 /// @param maxMovesPerNode the most replicas that one node builds at a time
 /// @param balance whether replicas may move only to even out zones, counts, disk or load
-/// @param addGroups whether groups may be added because the cluster has grown
+/// @param isStable whether no node has joined or begun to leave recently. Until then, no groups are
+///     added for growth, and no replica leaves a node that is up
 record PlanInput(
         DataGroups intent,
         List<Node> nodes,
@@ -21,7 +22,7 @@ record PlanInput(
         int maxVoters,
         int maxMovesPerNode,
         boolean balance,
-        boolean addGroups) {
+        boolean isStable) {
 
     /// @param freeBytes the space for new replicas; negative if the node can take none now
     /// @param pinnedGroups the groups that the operator wants this node to lead
