@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Dimension;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.OutputType;
 import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
@@ -16,6 +17,7 @@ import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -217,6 +219,11 @@ public final class HeadlessBrowser implements AutoCloseable {
     /// Sets the window width.
     public void resizeWidth(int pixels) {
         driver.manage().window().setSize(new Dimension(pixels, 900));
+    }
+
+    /// Saves a picture of the window, for a person to review.
+    public void saveScreenshot(Path file) throws IOException {
+        Files.write(file, driver.getScreenshotAs(OutputType.BYTES));
     }
 
     /// Returns the errors that the browser logged since the last call, such as script errors and

@@ -108,7 +108,8 @@ class FourNodesTest {
 
                 var waiting =
                         CompletableFuture.supplyAsync(
-                                () -> cluster.tryCli("move-replicas n1 --yes"));
+                                () -> cluster.tryCli("move-replicas n1 --yes"),
+                                Thread.ofPlatform()::start);
                 cluster.awaitStatus("a move", status -> !CliJson.list(status, "moves").isEmpty());
                 assertThat(cluster.cli("status"))
                         .contains("mainstay cluster move-replicas n1 --undo");

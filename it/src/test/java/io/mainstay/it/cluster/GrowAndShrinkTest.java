@@ -15,6 +15,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /// Grows a loaded cluster from three nodes to six by joins alone, and shrinks it again.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
@@ -47,17 +50,19 @@ class GrowAndShrinkTest {
                         (sum(six, "copiedBytes", 6) - sum(three, "copiedBytes", 3))
                                 / (sum(six, "bytes", 6) / 2);
                 double stored = Collections.max(perNode(six, "bytes")) / (sum(six, "bytes", 6) / 3);
-                System.out.println(cluster.cli("status"));
 
                 for (int node = 4; node <= 6; node++) {
                     cluster.cli("remove n" + node + " --yes --no-wait");
                 }
-                cluster.awaitStatus(
-                        "three nodes", status -> CliJson.list(status, "nodes").size() == 3);
+                // Copies to a node that then leaves count too.
+                Map<Long, Long> copied = new HashMap<>();
+                cluster.awaitStatus("three nodes", status -> recordCopied(status, copied) == 3);
                 Object again = cluster.awaitBalanced();
                 load.awaitProgress();
+                recordCopied(again, copied);
                 double shrunk =
-                        (sum(again, "copiedBytes", 3) - sum(six, "copiedBytes", 3))
+                        (copied.values().stream().mapToDouble(Long::doubleValue).sum()
+                                        - sum(six, "copiedBytes", 6))
                                 / (sum(again, "bytes", 3) - sum(six, "bytes", 3));
                 System.out.printf(
                         "Copied / necessary: %.2f to grow, %.2f to shrink. Fullest of six: %.2f%n",
@@ -75,6 +80,17 @@ class GrowAndShrinkTest {
                 }
             }
         }
+    }
+
+    /// Notes the latest count of each node, and returns the number of nodes.
+    private static int recordCopied(Object status, Map<Long, Long> byNode) {
+        List<?> nodes = CliJson.list(status, "nodes");
+        for (Object node : nodes) {
+            if (CliJson.member(node, "copiedBytes") instanceof Number bytes) {
+                byNode.put(TestCluster.number(node, "node"), bytes.longValue());
+            }
+        }
+        return nodes.size();
     }
 
     private static double sum(Object status, String field, int firstNodes) {

@@ -28,6 +28,7 @@ class NodesPageTest {
             browser.awaitText(".nodes td", "MiB");
             cluster.growTo(5);
             browser.awaitText(".moves td", "copying");
+            browser.saveScreenshot(Path.of("target", "nodes-page.png"));
             cluster.stop(3);
             browser.awaitText(".groups .warn", "only 2 in sync");
             assertThat(browser.errors()).isEmpty();

@@ -177,7 +177,21 @@ final class ReplicaMoveHandler {
         }
         return cluster.setReplicaPreference(node, ClusterMember.ReplicaPreference.AS_USUAL)
                 .thenCompose(_ -> preferOnly(ANY_NODE))
+                .thenCompose(_ -> collector.collectOnce())
+                .thenCompose(later -> revertCopies(later, node))
                 .thenApply(_ -> new NodeNumberJson(node));
+    }
+
+    /// Cancels the moves off a node that are still copying. Those in a later phase finish.
+    private CompletionStage<Void> revertCopies(ClusterStatusSnapshot now, int node) {
+        return CompletableFuture.allOf(
+                now.intent().values().stream()
+                        .filter(
+                                group ->
+                                        group.outgoing().equals(List.of(node))
+                                                && group.catchingUp().size() == 1)
+                        .map(group -> balancer.assign(group, group.hosts()))
+                        .toArray(CompletableFuture[]::new));
     }
 
     /// Cancels a move: the replicas stay on the source, and the target releases what it has
