@@ -6,7 +6,10 @@ import static org.awaitility.Awaitility.await;
 import io.mainstay.kernel.cluster.ClusterManager;
 import io.mainstay.kernel.cluster.ClusterMember;
 import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.runtime.CommandWriter;
+import io.mainstay.kernel.runtime.EncodedCommand;
 import io.mainstay.messaging.api.ComposedMessage;
 import io.mainstay.messaging.api.Delivery;
 import io.mainstay.messaging.api.Messaging;
@@ -14,10 +17,13 @@ import io.mainstay.messaging.api.QueueSession;
 import io.mainstay.messaging.api.QueueSession.GetOutcome;
 import io.mainstay.messaging.api.QueueSession.PublishOutcome;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
 import io.mainstay.messaging.api.TopologyOutcome.Done;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.MessageProperties;
+import io.mainstay.messaging.topology.command.TopologyCommand;
+import io.mainstay.messaging.topology.command.TopologyCommandCodec;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -264,14 +270,26 @@ class ReplicasTest {
         consumeAll(again, queue);
     }
 
-    /// A single replica is for users who want speed. The queue stays on the node where it was
-    /// declared, and clients reach it from any node.
+    /// A single-replica queue from before format level 5 stays on its node, also when it is declared
+    /// again, and clients reach it from any node.
     @Test
     void singleReplicaQueueSurvivesRestartOfItsNode() throws Exception {
         cores = new InProcessCluster(directory, Map.of());
         NodeCore one = cores.start("one");
         NodeCore two = cores.join("two", one);
         FieldTable oneCopy = new FieldTable(Map.of("x-copies", 1));
+        TopologyCommand released =
+                new TopologyCommand.DeclareSingleReplicaQueue(
+                        2, new TopologyChange.DeclareQueue("/", "fast", true, false, "", oneCopy));
+        new CommandWriter<>(two.groups().meta(), MachineId.TOPOLOGY, 1 << 20)
+                .write(
+                        new EncodedCommand(
+                                TopologyCommandCodec.levelOf(released),
+                                TopologyCommandCodec.encode(released),
+                                false),
+                        _ -> {});
+        await().atMost(TIMEOUT)
+                .until(() -> messaging(two).topology().view().vhost("/").queue("fast") != null);
         QueueView queue = declare(two, "fast", oneCopy);
         assertThat(queue.group()).isEqualTo(GroupKind.SINGLE.id(2));
         await().atMost(TIMEOUT)

@@ -16,9 +16,10 @@ public interface TopicRecordAccess {
 
     /// Creates the topic with one partition unless it exists.
     ///
+    /// @param replicationFactor 0 for the default
     /// @return an empty string once this node can read and write the topic; otherwise an error
     ///     message
-    CompletableFuture<String> ensureTopic(String topic);
+    CompletableFuture<String> ensureTopic(String topic, int replicationFactor);
 
     /// Returns the number of partitions, or 0 if the topic does not exist.
     int partitionCount(String topic);

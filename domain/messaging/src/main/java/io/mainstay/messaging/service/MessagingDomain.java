@@ -16,11 +16,13 @@ import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.PeerCalls;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.GroupDirectory;
+import io.mainstay.kernel.placement.GroupProvisioner;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.TopicRecordAccess;
+import io.mainstay.messaging.topology.service.QueuePlacer;
 import io.mainstay.messaging.topology.service.TopologyService;
 import io.mainstay.messaging.topology.state.TopologyMachine;
 
@@ -66,7 +68,10 @@ public final class MessagingDomain implements Domain {
 
     private MessagingDomain(DomainContext context) {
         this.context = context;
-        this.topology = new TopologyMachine(() -> context.placement().applied().queues());
+        this.topology =
+                new TopologyMachine(
+                        () -> context.placement().applied().queues(),
+                        () -> context.dataGroups().applied());
         this.messaging =
                 new MessagingService(
                         context.platform(),
@@ -170,6 +175,13 @@ public final class MessagingDomain implements Domain {
                                 .filter(topics -> topics.hasNamespace(namespace))
                                 .isPresent());
         messaging.startOrphanedQueueCleanup(services.get(ServiceRuntime.class), this::lostGroups);
+        service.setQueuePlacer(
+                new QueuePlacer(
+                        groups.nodeId(),
+                        () -> context.placement().placement().level() >= FormatLevel.V0_3,
+                        context.dataGroups()::view,
+                        services.get(GroupProvisioner.class),
+                        services.get(GroupDirectory.class)::leader));
         services.register(Messaging.class, messaging);
         context.services().register(MessagingTotals.class, totals);
     }

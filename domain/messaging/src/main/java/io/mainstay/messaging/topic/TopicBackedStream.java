@@ -2,11 +2,14 @@ package io.mainstay.messaging.topic;
 
 import io.mainstay.common.QualifiedName;
 import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.TopicRecordAccess;
+import io.mainstay.messaging.topology.rules.ReplicaCountRules;
 import io.mainstay.messaging.topology.rules.TopicArgument;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /// A stream that exposes the records of a topic.
@@ -33,6 +36,11 @@ record TopicBackedStream(QueueView stream, String topic, int partition) {
     /// Returns the topic's name for error messages.
     String topicName() {
         return QualifiedName.nameOf(topic);
+    }
+
+    /// See [TopicRecordAccess#ensureTopic].
+    CompletableFuture<String> ensureTopic(TopicRecordAccess topics) {
+        return topics.ensureTopic(topic, ReplicaCountRules.requestedFactor(stream));
     }
 
     String unavailableMessage() {

@@ -80,7 +80,7 @@ final class TopicStreamConsumer implements QueueConsumer {
 
     void start() {
         var _ =
-                topics.ensureTopic(source.topic())
+                source.ensureTopic(topics)
                         .thenAccept(error -> runOnEventLoop(() -> onTopicOpened(error)));
     }
 

@@ -78,7 +78,7 @@ final class TopicStreamPublisher {
         } else if (access.partitionCount(stream.topic()) == 0) {
             List<PendingRecord> first = new ArrayList<>(List.of(pending));
             awaitingTopic.put(stream.topic(), first);
-            access.ensureTopic(stream.topic())
+            stream.ensureTopic(access)
                     .thenAccept(
                             error -> runOnEventLoop(() -> onTopicOpened(access, stream.topic())));
         } else {

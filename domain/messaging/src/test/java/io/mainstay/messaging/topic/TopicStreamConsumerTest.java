@@ -131,7 +131,7 @@ class TopicStreamConsumerTest {
         }
 
         @Override
-        public CompletableFuture<String> ensureTopic(String topic) {
+        public CompletableFuture<String> ensureTopic(String topic, int replicationFactor) {
             return CompletableFuture.completedFuture("");
         }
 

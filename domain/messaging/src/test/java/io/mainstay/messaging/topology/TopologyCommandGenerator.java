@@ -28,6 +28,7 @@ import io.mainstay.messaging.topology.command.TopologyCommand;
 import io.mainstay.messaging.topology.command.TopologyCommand.ApplyChange;
 import io.mainstay.messaging.topology.command.TopologyCommand.Boot;
 import io.mainstay.messaging.topology.command.TopologyCommand.ConnectionClosed;
+import io.mainstay.messaging.topology.rules.QueueRules;
 
 import java.util.List;
 import java.util.Map;
@@ -94,7 +95,15 @@ public final class TopologyCommandGenerator {
         return switch (random.nextInt(60)) {
             case 0 -> new Boot(1, random.nextBoolean());
             case 1, 2 -> new ConnectionClosed(numbered("c", 3));
-            default -> new ApplyChange(1, change(queueId));
+            default -> {
+                TopologyChange change = change(queueId);
+                yield change instanceof DeclareQueue queue
+                                && QueueRules.isDurable(queue)
+                                && random.nextBoolean()
+                        ? new TopologyCommand.DeclarePlacedQueue(
+                                random.nextInt(4), List.of(random.nextInt(3)), queue)
+                        : new ApplyChange(1, change);
+            }
         };
     }
 

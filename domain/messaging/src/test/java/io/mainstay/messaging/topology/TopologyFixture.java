@@ -3,6 +3,7 @@ package io.mainstay.messaging.topology;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.kernel.cluster.SlotMap;
+import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyChange.Bind;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// A topology state machine with a simulated log: each change is encoded, decoded, applied and
@@ -35,6 +37,7 @@ public final class TopologyFixture {
 
     public final TopologyMachine machine;
     private final SlotMap slots;
+    private final Supplier<DataGroups> groups;
     private long offset;
 
     public TopologyFixture() {
@@ -42,8 +45,13 @@ public final class TopologyFixture {
     }
 
     public TopologyFixture(int dataGroups) {
+        this(dataGroups, () -> DataGroups.initial(dataGroups));
+    }
+
+    public TopologyFixture(int dataGroups, Supplier<DataGroups> groups) {
+        this.groups = groups;
         slots = new SlotMap(dataGroups);
-        machine = new TopologyMachine(() -> slots);
+        machine = new TopologyMachine(() -> slots, groups);
     }
 
     /// Returns the data group that stores a queue or exchange with this name.
@@ -155,7 +163,7 @@ public final class TopologyFixture {
 
     /// Returns a new fixture restored from this one's snapshot.
     public TopologyFixture restored() {
-        TopologyFixture other = new TopologyFixture();
+        TopologyFixture other = new TopologyFixture(slots.groups(), groups);
         other.offset = offset;
         other.machine.restore(machine.snapshotVersion(), ByteBuffer.wrap(snapshot(machine)));
         other.machine.publish(offset);

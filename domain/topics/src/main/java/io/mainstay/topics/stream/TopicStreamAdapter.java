@@ -84,7 +84,7 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
     }
 
     @Override
-    public CompletableFuture<String> ensureTopic(String topic) {
+    public CompletableFuture<String> ensureTopic(String topic, int replicationFactor) {
         String namespace = QualifiedName.namespaceOf(topic);
         String name = QualifiedName.nameOf(topic);
         if (isRestricted(namespace, name)) {
@@ -95,7 +95,7 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
                 ? namespaces
                         .in(namespace)
                         .store()
-                        .change(new TopicChange.Create(name, 1, Map.of()))
+                        .change(new TopicChange.Create(name, 1, Map.of(), replicationFactor))
                         .thenApply(this::errorMessage)
                 : CompletableFuture.completedFuture("");
     }

@@ -2,6 +2,8 @@ package io.mainstay.messaging.topology.command;
 
 import io.mainstay.messaging.api.TopologyChange;
 
+import java.util.List;
+
 /// A command that changes the topology (virtual hosts, exchanges, queues, bindings, permissions and
 /// policies). Stored in the log of `meta`, the cluster's metadata raft group.
 public sealed interface TopologyCommand {
@@ -19,6 +21,14 @@ public sealed interface TopologyCommand {
     /// Declares a durable queue with a single replica on `node`. The placement is derived from
     /// arguments and policies before the command is proposed, because they may change.
     record DeclareSingleReplicaQueue(int node, TopologyChange.DeclareQueue queue)
+            implements TopologyCommand {}
+
+    /// Declares a durable queue in the data group of its replication factor that has the fewest queues.
+    ///
+    /// @param factor the requested replication factor, or 0 for the default
+    /// @param avoidedGroups chosen only if there is no other group
+    record DeclarePlacedQueue(
+            int factor, List<Integer> avoidedGroups, TopologyChange.DeclareQueue queue)
             implements TopologyCommand {}
 
     /// Records that a node has started, and deletes its exclusive and non-durable queues.

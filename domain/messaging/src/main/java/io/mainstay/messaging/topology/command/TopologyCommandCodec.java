@@ -28,6 +28,7 @@ import io.mainstay.messaging.api.VhostProfile;
 import io.mainstay.messaging.topology.command.TopologyCommand.ApplyChange;
 import io.mainstay.messaging.topology.command.TopologyCommand.Boot;
 import io.mainstay.messaging.topology.command.TopologyCommand.ConnectionClosed;
+import io.mainstay.messaging.topology.command.TopologyCommand.DeclarePlacedQueue;
 import io.mainstay.messaging.topology.command.TopologyCommand.DeclareSingleReplicaQueue;
 import io.mainstay.messaging.topology.rules.QueueRules;
 
@@ -71,6 +72,7 @@ public final class TopologyCommandCodec {
     private static final int PUT_VHOST_PROFILE = 23;
     private static final int BOOT_WITH_PEERS = 24;
     private static final int DECLARE_SINGLE_REPLICA_QUEUE = 25;
+    private static final int DECLARE_PLACED_QUEUE = 26;
 
     private TopologyCommandCodec() {}
 
@@ -79,6 +81,7 @@ public final class TopologyCommandCodec {
         return switch (command) {
             case Boot(int _, boolean alone) -> alone ? NODE_ID_LEVEL : FormatLevel.AUTHORITIES;
             case DeclareSingleReplicaQueue _ -> FormatLevel.TOOLS;
+            case DeclarePlacedQueue _ -> FormatLevel.V0_3;
             case ConnectionClosed _ -> FormatLevel.FIRST;
             case ApplyChange(int _, PutVhost vhost) ->
                     hasDescriptionOnly(vhost) ? FormatLevel.FIRST : VHOST_PROFILE_LEVEL;
@@ -102,6 +105,11 @@ public final class TopologyCommandCodec {
             case Boot(int node, boolean alone) ->
                     out.number(alone ? BOOT_ALONE : BOOT_WITH_PEERS).number(node);
             case ConnectionClosed(String owner) -> out.number(CONNECTION_CLOSED).text(owner);
+            case DeclarePlacedQueue(int factor, List<Integer> avoided, DeclareQueue queue) -> {
+                out.number(DECLARE_PLACED_QUEUE).number(factor).number(avoided.size());
+                avoided.forEach(out::number);
+                encode(out, queue);
+            }
             case DeclareSingleReplicaQueue(int node, DeclareQueue queue) -> {
                 out.number(DECLARE_SINGLE_REPLICA_QUEUE).number(node);
                 encode(out, queue);
@@ -186,6 +194,17 @@ public final class TopologyCommandCodec {
         }
     }
 
+    private static DeclarePlacedQueue readPlacedQueue(TopologyFieldReader in) {
+        int factor = (int) in.number();
+        List<Integer> avoided = new ArrayList<>();
+        for (int remaining = in.count(); remaining > 0; remaining--) {
+            avoided.add((int) in.number());
+        }
+        TopologyChange change = readChange((int) in.number(), in);
+        Check.that(change instanceof DeclareQueue, "A queue placement has no queue declaration");
+        return new DeclarePlacedQueue(factor, avoided, (DeclareQueue) change);
+    }
+
     private static VhostProfile readProfile(TopologyFieldReader in) {
         String description = in.text();
         List<String> tags = new ArrayList<>();
@@ -193,8 +212,10 @@ public final class TopologyCommandCodec {
             tags.add(in.text());
         }
         String type = in.text();
-        return new VhostProfile(
-                description, tags, type.isEmpty() ? null : QueueView.Type.valueOf(type));
+        VhostProfile profile = VhostProfile.NONE.withDescription(description).withTags(tags);
+        return type.isEmpty()
+                ? profile
+                : profile.withDefaultQueueType(QueueView.Type.valueOf(type));
     }
 
     private static VhostLimit readVhostLimit(TopologyFieldReader in) {
@@ -227,6 +248,7 @@ public final class TopologyCommandCodec {
                             new DeclareSingleReplicaQueue(
                                     (int) in.number(),
                                     (DeclareQueue) readChange((int) in.number(), in));
+                    case DECLARE_PLACED_QUEUE -> readPlacedQueue(in);
                     case DECLARE_NODE_LOCAL_QUEUE ->
                             new ApplyChange((int) in.number(), readChange((int) in.number(), in));
                     default -> new ApplyChange(TopologyCommand.FIRST_NODE, readChange(kind, in));

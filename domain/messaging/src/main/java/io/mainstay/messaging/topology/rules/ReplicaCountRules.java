@@ -1,9 +1,12 @@
 package io.mainstay.messaging.topology.rules;
 
+import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.messaging.api.PolicyView;
+import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.QueueView.Type;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
 import io.mainstay.messaging.api.VhostView;
+import io.mainstay.messaging.message.FieldTable;
 
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Determines whether a durable queue gets a single replica, and where that replica is placed. The
+/// Determines the replicas that a durable queue requests, and where its leader is placed. The
 /// queue's arguments decide, or else the policy that is effective when it is declared.
 public final class ReplicaCountRules {
 
@@ -34,17 +37,14 @@ public final class ReplicaCountRules {
 
     private ReplicaCountRules() {}
 
-    /// Whether the queue should have only one replica.
-    public static boolean isSingleReplica(DeclareQueue request, VhostView vhost) {
+    /// Returns the requested number of replicas, at most 5; 0 for the default.
+    public static int requestedFactor(DeclareQueue request, VhostView vhost) {
         Type type = QueueArgument.type(request.arguments());
         if (type == null || !QueueRules.isDurable(request)) {
-            return false;
+            return 0;
         }
         List<String> aliases = RABBITMQ_ALIASES.getOrDefault(type, List.of(ARGUMENT, POLICY_KEY));
-        Object replicas = request.arguments().get(ARGUMENT);
-        if (replicas == null) {
-            replicas = request.arguments().get(aliases.getFirst());
-        }
+        Object replicas = argument(request.arguments(), type);
         PolicyView policy = replicas == null ? effectivePolicy(vhost, request.name(), type) : null;
         if (policy != null) {
             replicas = policy.definition().get(POLICY_KEY);
@@ -52,13 +52,28 @@ public final class ReplicaCountRules {
                 replicas = policy.definition().get(aliases.getLast());
             }
         }
-        Long number = replicas == null ? null : FieldNumbers.integer(replicas);
-        return number != null && number == 1;
+        return factorOf(replicas);
     }
 
-    /// Whether the single replica belongs on the node that received the declaration, rather than on
-    /// the node with the fewest such queues.
-    public static boolean isClientLocal(DeclareQueue request, VhostView vhost) {
+    /// Returns the number of replicas that a queue's own arguments request, in the same way.
+    public static int requestedFactor(QueueView queue) {
+        return factorOf(argument(queue.arguments(), queue.type()));
+    }
+
+    private static @Nullable Object argument(FieldTable arguments, Type type) {
+        Object replicas = arguments.get(ARGUMENT);
+        List<String> aliases = RABBITMQ_ALIASES.get(type);
+        return replicas != null || aliases == null ? replicas : arguments.get(aliases.getFirst());
+    }
+
+    private static int factorOf(@Nullable Object replicas) {
+        Long number = replicas == null ? null : FieldNumbers.integer(replicas);
+        return number == null ? 0 : Math.clamp(number, 0, DataGroups.MAX_FACTOR);
+    }
+
+    /// Whether the queue's leader should be the node that received the declaration. That is the
+    /// default only for a queue with one replica.
+    public static boolean isClientLocal(DeclareQueue request, VhostView vhost, int factor) {
         Type type = QueueArgument.type(request.arguments());
         Object locator = request.arguments().get("x-" + LOCATOR);
         PolicyView policy =
@@ -68,7 +83,7 @@ public final class ReplicaCountRules {
         if (policy != null) {
             locator = policy.definition().get(LOCATOR);
         }
-        return locator == null || locator.equals(CLIENT_LOCAL);
+        return locator == null ? factor == 1 : locator.equals(CLIENT_LOCAL);
     }
 
     /// Skips pattern matching if no policy has a placement key, which is the case in most virtual

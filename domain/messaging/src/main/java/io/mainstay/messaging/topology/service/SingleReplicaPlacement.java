@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// Chooses the node for a durable queue with a single replica.
+/// Chooses the node for a durable queue with a single replica, below format level 5.
 ///
 /// @param localNode this node's raft id
 /// @param reachableNodes supplies the raft ids of the other reachable nodes
@@ -25,10 +25,12 @@ record SingleReplicaPlacement(int localNode, Supplier<Set<Integer>> reachableNod
         VhostView vhost = view.vhost(request.vhost());
         if (vhost == null
                 || vhost.queue(request.name()) != null
-                || !ReplicaCountRules.isSingleReplica(request, vhost)) {
+                || ReplicaCountRules.requestedFactor(request, vhost) != 1) {
             return null;
         }
-        return ReplicaCountRules.isClientLocal(request, vhost) ? localNode : leastLoadedNode(view);
+        return ReplicaCountRules.isClientLocal(request, vhost, 1)
+                ? localNode
+                : leastLoadedNode(view);
     }
 
     private int leastLoadedNode(TopologyView view) {

@@ -27,8 +27,12 @@ import io.mainstay.messaging.topology.rules.QueueRules;
 import io.mainstay.messaging.topology.rules.ReplicasArgumentAlias;
 import io.mainstay.messaging.topology.rules.TopologyChangeRules;
 import io.mainstay.messaging.topology.state.TopologyMachine;
+import io.mainstay.messaging.topology.state.TopologyRejections;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -51,6 +55,7 @@ public final class TopologyService implements Topology {
     private final CommandWriter<TopologyOutcome> commands;
     private final int node;
     private volatile SingleReplicaPlacement placement;
+    private volatile @Nullable QueuePlacer placer;
     private volatile Predicate<String> hasTopicNamespace = _ -> false;
 
     /// The connections that have declared an exclusive queue.
@@ -74,6 +79,11 @@ public final class TopologyService implements Topology {
     /// @param reachableNodes supplies the raft ids of the reachable nodes
     public void enableClusterPlacement(Supplier<Set<Integer>> reachableNodes) {
         placement = new SingleReplicaPlacement(node, reachableNodes);
+    }
+
+    /// Places durable queues by load and replication factor, instead of by the hash of their name.
+    public void setQueuePlacer(QueuePlacer queuePlacer) {
+        placer = queuePlacer;
     }
 
     /// Deletes the exclusive and non-durable resources of this node's previous run. Call it before
@@ -129,12 +139,35 @@ public final class TopologyService implements Topology {
             owners.add(queue.owner());
         }
         if (change instanceof DeclareQueue queue) {
+            QueuePlacer current = placer;
+            if (current != null
+                    && current.isEnabled().getAsBoolean()
+                    && QueueRules.isDurable(queue)) {
+                return place(current, queue);
+            }
             Integer hostNode = placement.chooseNode(queue, view());
             if (hostNode != null) {
                 return propose(new DeclareSingleReplicaQueue(hostNode, queue), false);
             }
         }
         return propose(new ApplyChange(node, change), freesSpace(change));
+    }
+
+    private CompletableFuture<TopologyOutcome> place(QueuePlacer current, DeclareQueue queue) {
+        VhostView vhost = view().vhost(queue.vhost());
+        if (vhost == null) {
+            return CompletableFuture.completedFuture(
+                    TopologyRejections.vhostNotFound(queue.vhost()));
+        }
+        return current.prepare(queue, vhost)
+                .thenCompose(command -> propose(command, false))
+                .exceptionally(
+                        failure -> {
+                            Throwable cause =
+                                    Objects.requireNonNullElse(failure.getCause(), failure);
+                            return new Rejected(
+                                    Reason.UNAVAILABLE, String.valueOf(cause.getMessage()));
+                        });
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.mainstay.messaging.topology.state;
 
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.messaging.api.QueueSettings;
 import io.mainstay.messaging.api.QueueView;
 import io.mainstay.messaging.api.TopologyChange.DeclareQueue;
@@ -10,21 +11,31 @@ import io.mainstay.messaging.api.TopologyOutcome;
 import io.mainstay.messaging.api.TopologyOutcome.Done;
 import io.mainstay.messaging.api.TopologyOutcome.Rejected;
 import io.mainstay.messaging.api.VhostLimit;
+import io.mainstay.messaging.topology.command.TopologyCommand.DeclarePlacedQueue;
 import io.mainstay.messaging.topology.rules.EquivalenceRules;
 import io.mainstay.messaging.topology.rules.QueueArgument;
 import io.mainstay.messaging.topology.rules.QueueRules;
 import io.mainstay.messaging.topology.rules.RabbitResourceNames;
 import io.mainstay.messaging.topology.rules.TopologyLimits;
 
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntToLongFunction;
 import java.util.function.Supplier;
 
 /// Applies queue declarations and deletions to the topology state.
 final class QueueChangeHandler {
 
+    /// Exceeds the number of queues in any group.
+    private static final long AVOIDED_LOAD = 1L << 32;
+
     private final TopologyState state;
     private final Supplier<SlotMap> slots;
+    private final Supplier<DataGroups> dataGroups;
 
-    QueueChangeHandler(TopologyState state, Supplier<SlotMap> slots) {
+    QueueChangeHandler(
+            TopologyState state, Supplier<SlotMap> slots, Supplier<DataGroups> dataGroups) {
+        this.dataGroups = dataGroups;
         this.state = state;
         this.slots = slots;
     }
@@ -41,6 +52,27 @@ final class QueueChangeHandler {
     /// @param node hosts the only replica
     TopologyOutcome declareSingleReplica(long offset, int node, DeclareQueue request) {
         return declareInGroup(GroupKind.SINGLE.id(node), offset, request);
+    }
+
+    TopologyOutcome declarePlaced(long offset, DeclarePlacedQueue command) {
+        DeclareQueue request = command.queue();
+        VhostState vhost = state.vhost(request.vhost());
+        QueueView current = vhost == null ? null : vhost.queue(request.name());
+        if (current != null) {
+            return declareInGroup(current.group(), offset, request);
+        }
+        DataGroups groups = dataGroups.get();
+        int factor = groups.effectiveFactor(command.factor());
+        Set<Integer> avoided = Set.copyOf(command.avoidedGroups());
+        IntToLongFunction load =
+                group -> state.queues.countIn(group) + (avoided.contains(group) ? AVOIDED_LOAD : 0);
+        List<Integer> chosen =
+                groups.choose(factor, 1, load, SlotMap.slotOf(request.vhost(), request.name()));
+        return chosen.isEmpty()
+                ? new Rejected(
+                        TopologyOutcome.Reason.UNAVAILABLE,
+                        "no raft group has the replication factor %d yet; retry".formatted(factor))
+                : declareInGroup(chosen.getFirst(), offset, request);
     }
 
     private TopologyOutcome declareInGroup(int group, long offset, DeclareQueue request) {

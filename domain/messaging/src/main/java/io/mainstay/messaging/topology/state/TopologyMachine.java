@@ -3,6 +3,7 @@ package io.mainstay.messaging.topology.state;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.messaging.api.TopologyChange;
 import io.mainstay.messaging.api.TopologyChange.Bind;
 import io.mainstay.messaging.api.TopologyChange.DeclareExchange;
@@ -30,6 +31,7 @@ import io.mainstay.messaging.topology.command.TopologyCommand;
 import io.mainstay.messaging.topology.command.TopologyCommand.ApplyChange;
 import io.mainstay.messaging.topology.command.TopologyCommand.Boot;
 import io.mainstay.messaging.topology.command.TopologyCommand.ConnectionClosed;
+import io.mainstay.messaging.topology.command.TopologyCommand.DeclarePlacedQueue;
 import io.mainstay.messaging.topology.command.TopologyCommand.DeclareSingleReplicaQueue;
 import io.mainstay.messaging.topology.command.TopologyCommandCodec;
 import io.mainstay.messaging.topology.view.ImmutableTopologyView;
@@ -68,11 +70,17 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
     private boolean changed;
     private volatile TopologyView view;
 
-    /// @param slots chooses the raft group of a new durable queue or delay queue; it is state of
-    ///     `meta`, as of the command being applied
+    /// Creates the machine for a cluster that has only the data groups of `slots`.
     public TopologyMachine(Supplier<SlotMap> slots) {
+        this(slots, () -> DataGroups.initial(slots.get().groups()));
+    }
+
+    /// Both arguments supply state of `meta`, as of the command being applied.
+    ///
+    /// @param slots chooses the raft group of a delay queue, and below format level 5 of a durable queue
+    public TopologyMachine(Supplier<SlotMap> slots, Supplier<DataGroups> dataGroups) {
         this.exchanges = new ExchangeChangeHandler(state, slots);
-        this.queues = new QueueChangeHandler(state, slots);
+        this.queues = new QueueChangeHandler(state, slots, dataGroups);
         this.view = newView();
     }
 
@@ -117,6 +125,9 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
                             markChanged(
                                     request.vhost(),
                                     queues.declareSingleReplica(offset, node, request));
+                    case DeclarePlacedQueue placed ->
+                            markChanged(
+                                    placed.queue().vhost(), queues.declarePlaced(offset, placed));
                     case Boot(int node, boolean alone) -> vhosts.boot(node, alone);
                     case ConnectionClosed(String owner) -> queues.deleteExclusiveQueues(owner);
                 };

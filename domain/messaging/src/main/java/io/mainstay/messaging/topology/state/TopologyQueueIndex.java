@@ -12,8 +12,12 @@ final class TopologyQueueIndex {
 
     private PersistentMap<Long, QueueView> byId = PersistentMap.empty();
     private final TreeMap<String, TreeMap<Long, QueueView>> byOwner = new TreeMap<>();
+    private final TreeMap<Integer, Integer> countByGroup = new TreeMap<>();
 
     void put(QueueView queue) {
+        if (byId.get(queue.id()) == null) {
+            countByGroup.merge(queue.group(), 1, Integer::sum);
+        }
         byId = byId.with(queue.id(), queue);
         if (queue.isExclusive()) {
             byOwner.computeIfAbsent(queue.owner(), owner -> new TreeMap<>()).put(queue.id(), queue);
@@ -21,6 +25,9 @@ final class TopologyQueueIndex {
     }
 
     void remove(QueueView queue) {
+        if (byId.get(queue.id()) != null) {
+            countByGroup.merge(queue.group(), -1, Integer::sum);
+        }
         byId = byId.without(queue.id());
         TreeMap<Long, QueueView> owned = byOwner.get(queue.owner());
         if (owned != null) {
@@ -34,10 +41,15 @@ final class TopologyQueueIndex {
     void clear() {
         byId = PersistentMap.empty();
         byOwner.clear();
+        countByGroup.clear();
     }
 
     PersistentMap<Long, QueueView> byId() {
         return byId;
+    }
+
+    int countIn(int group) {
+        return countByGroup.getOrDefault(group, 0);
     }
 
     int size() {

@@ -4,11 +4,11 @@ import io.mainstay.messaging.api.TopologyOutcome.Reason;
 import io.mainstay.messaging.api.TopologyOutcome.Rejected;
 
 /// Builds the rejections that several kinds of topology change share.
-final class TopologyRejections {
+public final class TopologyRejections {
 
     private TopologyRejections() {}
 
-    static Rejected vhostNotFound(String name) {
+    public static Rejected vhostNotFound(String name) {
         return new Rejected(Reason.NOT_FOUND, "vhost '" + name + "' not found");
     }
 

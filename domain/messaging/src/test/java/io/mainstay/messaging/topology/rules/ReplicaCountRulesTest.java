@@ -38,7 +38,7 @@ class ReplicaCountRulesTest {
     }
 
     private boolean isSingleReplica(Map<String, Object> arguments) {
-        return ReplicaCountRules.isSingleReplica(queue(arguments), vhost());
+        return ReplicaCountRules.requestedFactor(queue(arguments), vhost()) == 1;
     }
 
     @Test
@@ -55,7 +55,7 @@ class ReplicaCountRulesTest {
         DeclareQueue transientOne =
                 new DeclareQueue(
                         VHOST, "orders", false, false, "", new FieldTable(Map.of("x-copies", 1)));
-        assertThat(ReplicaCountRules.isSingleReplica(transientOne, vhost())).isFalse();
+        assertThat(ReplicaCountRules.requestedFactor(transientOne, vhost()) == 1).isFalse();
     }
 
     @Test
@@ -65,10 +65,12 @@ class ReplicaCountRulesTest {
         apply(new PutPolicy(VHOST, "fast", "^ord", "queues", 0, definition, false));
         assertThat(isSingleReplica(Map.of())).isTrue();
         assertThat(isSingleReplica(Map.of("x-copies", 3))).isFalse();
-        assertThat(ReplicaCountRules.isClientLocal(queue(Map.of()), vhost())).isFalse();
+        assertThat(ReplicaCountRules.isClientLocal(queue(Map.of()), vhost(), 1)).isFalse();
         assertThat(
                         ReplicaCountRules.isClientLocal(
-                                queue(Map.of("x-queue-leader-locator", "client-local")), vhost()))
+                                queue(Map.of("x-queue-leader-locator", "client-local")),
+                                vhost(),
+                                1))
                 .isTrue();
     }
 
@@ -77,7 +79,7 @@ class ReplicaCountRulesTest {
         DeclareQueue request =
                 ReplicasArgumentAlias.normalize(queue(Map.of("x-replicas", 1)), vhost());
 
-        assertThat(ReplicaCountRules.isSingleReplica(request, vhost())).isTrue();
+        assertThat(ReplicaCountRules.requestedFactor(request, vhost()) == 1).isTrue();
     }
 
     @Test

@@ -1,0 +1,202 @@
+package io.mainstay.it.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+import com.rabbitmq.client.MessageProperties;
+
+import io.mainstay.cli.CliJson;
+import io.mainstay.it.EmbeddedNode;
+import io.mainstay.it.cluster.QueueFlow.Route;
+import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.TestHttp;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/// A cluster grows from one node to six, and its first node gives up all replicas, under the open
+/// channels of RabbitMQ's client.
+@EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
+class AmqpScaleOutTest {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final Map<String, Object> QUORUM = Map.of("x-queue-type", "quorum");
+
+    @TempDir Path home;
+    private TestCluster<EmbeddedNode> cluster;
+    private final List<Connection> connections = new ArrayList<>();
+    private final List<QueueFlow> flows = new ArrayList<>();
+    private final ScheduledExecutorService publishers = Executors.newScheduledThreadPool(16);
+
+    @AfterEach
+    void close() {
+        publishers.shutdownNow();
+        connections.forEach(connection -> connection.abort(1_000));
+        cluster.close();
+    }
+
+    @Test
+    void channelsOutlastGrowthAndMoves() throws Exception {
+        cluster = TestCluster.embedded(home, 1);
+        Channel idle = connect(1).createChannel();
+        idle.queueDeclare("checks", true, false, false, null);
+        idle.queueDeclare("idle", true, false, false, QUORUM);
+        idle.confirmSelect();
+        publish(idle, "idle");
+        assertThat(idle.messageCount("idle")).isOne();
+        startFlows("first", 1, 1);
+
+        cluster.growTo(3);
+        cluster.join("cluster.replicas=false");
+        startFlows("from-empty", 4, 2);
+        startFlows("to-empty", 3, 4);
+        cluster.growTo(6);
+        cluster.awaitBalanced();
+        flows.forEach(QueueFlow::assertProgress);
+        Map.of(Route.ONE_REPLICA, 1, Route.QUORUM, 3, Route.TOPIC_STREAM, 3, Route.FIVE_REPLICAS, 5)
+                .forEach(
+                        (route, factor) ->
+                                awaitAtAllNodes(
+                                        "first." + route,
+                                        queue ->
+                                                members(queue).size() == factor
+                                                        && members(queue)
+                                                                .contains(
+                                                                        CliJson.member(
+                                                                                queue, "leader"))
+                                                        && !members(queue).contains("rabbit@n4")));
+        assertNewQueuesSpread();
+
+        assertThat(
+                        cluster.call(
+                                        "POST",
+                                        "/copies",
+                                        CliJson.write(Map.of("from", "n1", "to", "n6")))
+                                .status())
+                .isEqualTo(200);
+        for (String name :
+                List.of("idle", "first.ONE_REPLICA", "first.STREAM", "first.TOPIC_STREAM")) {
+            awaitAtAllNodes(
+                    name,
+                    queue -> !members(queue).isEmpty() && !members(queue).contains("rabbit@n1"));
+        }
+        cluster.awaitBalanced();
+        flows.forEach(QueueFlow::assertProgress);
+
+        publish(idle, "idle");
+        awaitAtAllNodes(
+                "idle",
+                queue ->
+                        CliJson.member(queue, "messages") instanceof Number count
+                                && count.intValue() == 2);
+        assertThat(idle.basicGet("idle", true)).isNotNull();
+        assertThat(connect(4).createChannel().queueDelete("idle").getMessageCount()).isOne();
+        assertQueueIsLostWithItsOnlyNode();
+    }
+
+    private void assertNewQueuesSpread() throws Exception {
+        Channel channel = connect(4).createChannel();
+        Map<Object, Integer> queuesByLeader = new HashMap<>();
+        for (int i = 0; i < 24; i++) {
+            channel.queueDeclare("spread" + i, true, false, false, QUORUM);
+            queuesByLeader.merge(CliJson.member(queue(4, "spread" + i), "leader"), 1, Integer::sum);
+        }
+        System.out.println("24 new queues by leader: " + queuesByLeader);
+        assertThat(queuesByLeader).hasSize(5);
+    }
+
+    private void assertQueueIsLostWithItsOnlyNode() throws Exception {
+        publishers.shutdown();
+        connect(6)
+                .createChannel()
+                .queueDeclare(
+                        "lost",
+                        true,
+                        false,
+                        false,
+                        Map.of("x-queue-type", "quorum", "x-replicas", 1));
+        assertThat(members(queue(4, "lost"))).containsExactly("rabbit@n6");
+        String check = "health/checks/quorum-queues-without-elected-leaders/all-vhosts/pattern/";
+        assertThat(get(4, check + "lost").status()).isEqualTo(200);
+        cluster.stop(6);
+        Conditions.await(
+                "a failed health check", TIMEOUT, () -> get(4, check + "lost").status() == 503);
+        assertThat(get(4, check + "unrelated").status()).isEqualTo(200);
+        Conditions.await(
+                "the node's removal",
+                TIMEOUT,
+                () -> cluster.call("DELETE", "/nodes/n6?lose-data=true", "").status() == 200);
+        Conditions.await(
+                "the queue's deletion", TIMEOUT, () -> get(4, "queues/%2F/lost").status() == 404);
+    }
+
+    private void startFlows(String prefix, int fromNode, int toNode) throws Exception {
+        Connection from = connect(fromNode);
+        Connection to = connect(toNode);
+        for (Route route : Route.values()) {
+            QueueFlow flow = new QueueFlow(prefix, route, from, to);
+            flows.add(flow);
+            var _ = publishers.scheduleWithFixedDelay(flow::publish, 0, 250, TimeUnit.MILLISECONDS);
+        }
+        flows.forEach(QueueFlow::assertProgress);
+    }
+
+    private Connection connect(int node) throws Exception {
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setHost(cluster.node(node).address());
+        factory.setPort(cluster.node(node).amqpPort());
+        factory.setAutomaticRecoveryEnabled(false);
+        factory.setChannelRpcTimeout((int) TIMEOUT.toMillis());
+        connections.add(factory.newConnection());
+        return connections.getLast();
+    }
+
+    private static void publish(Channel channel, String queue) throws Exception {
+        channel.basicPublish("", queue, MessageProperties.PERSISTENT_BASIC, new byte[1]);
+        channel.waitForConfirmsOrDie(TIMEOUT.toMillis());
+    }
+
+    private void awaitAtAllNodes(String name, Predicate<Object> condition) {
+        for (int node = 1; node <= cluster.nodes().size(); node++) {
+            int at = node;
+            Conditions.await(
+                    "queue %s at node %d".formatted(name, at),
+                    TIMEOUT,
+                    () -> condition.test(queue(at, name)));
+        }
+    }
+
+    private static List<Object> members(Object queue) {
+        return List.copyOf(CliJson.list(queue, "members"));
+    }
+
+    private Object queue(int node, String name) throws Exception {
+        return CliJson.parse(get(node, "queues/%2F/" + name).body());
+    }
+
+    /// Calls RabbitMQ's management API as `guest`.
+    private TestHttp.Response get(int node, String path) throws Exception {
+        return TestHttp.call(
+                "GET",
+                "http://127.0.0.1:" + cluster.node(node).managementPort() + "/api/" + path,
+                "",
+                "application/json",
+                "Authorization",
+                "Basic Z3Vlc3Q6Z3Vlc3Q=");
+    }
+}
