@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.rabbitmq.client.ConnectionFactory;
+
 import io.mainstay.cli.CliJson;
 import io.mainstay.it.EmbeddedNode;
 import io.mainstay.it.cluster.TestCluster;
@@ -21,6 +23,7 @@ import org.apache.kafka.clients.admin.DescribeProducersOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -35,20 +38,23 @@ import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
-/// Grows a cluster from three nodes to six under stock clients, and then stops a node. Node 4 hosts
-/// no data group.
+/// Runs stock clients against a cluster that gains and loses nodes. Node 4 hosts no data group.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class KafkaScaleOutTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
@@ -57,6 +63,14 @@ class KafkaScaleOutTest {
     @TempDir Path directory;
     private TestCluster<EmbeddedNode> cluster;
     private Admin admin;
+
+    @BeforeEach
+    void start() throws Exception {
+        cluster = TestCluster.embedded(directory, 3);
+        cluster.join("cluster.replicas=false");
+        cluster.awaitBalanced();
+        admin = Admin.create(config(bootstrap()));
+    }
 
     @AfterEach
     void stop() {
@@ -69,11 +83,89 @@ class KafkaScaleOutTest {
     }
 
     @Test
+    void largeAndSmallBatchesAreForwardedInOrder() throws Exception {
+        create("mixed", 1, 3);
+        configure(ConfigResource.Type.TOPIC, "mixed", "max.message.bytes", "8000000");
+        assertThat(partitions("mixed")).hasSize(1);
+        List<String> sent = Stream.of(1, 1_500_000, 2, 200_000, 3).map("ab"::repeat).toList();
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setHost("127.0.0.1");
+        factory.setPort(cluster.node(EMPTY_NODE).amqpPort());
+        try (var connection = factory.newConnection()) {
+            var channel = connection.createChannel();
+            channel.queueDeclare(
+                    "mixed",
+                    true,
+                    false,
+                    false,
+                    Map.of("x-queue-type", "stream", "x-topic", "mixed"));
+            channel.confirmSelect();
+            for (String body : sent) {
+                channel.basicPublish("", "mixed", null, body.getBytes(StandardCharsets.UTF_8));
+            }
+            channel.waitForConfirmsOrDie(TIMEOUT.toMillis());
+        }
+        assertThat(readCommitted(new TopicPartition("mixed", 0), sent.size()))
+                .extracting(String::hashCode)
+                .isEqualTo(sent.stream().map(String::hashCode).toList());
+    }
+
+    @Test
+    void lostPartitionBlocksNeitherItsTransactionNorItsDeletion() throws Exception {
+        create("single", 3, 1);
+        create("safe", 1, 3);
+        String topicUrl = cluster.node(EMPTY_NODE).httpUrl() + "/api/v1/messaging/topics/single";
+        int lost =
+                partitions("single").stream()
+                        .filter(partition -> ids(partition.replicas()).contains(3))
+                        .findFirst()
+                        .orElseThrow()
+                        .partition();
+        try (var producer =
+                new KafkaProducer<String, String>(config(bootstrap(), "transactional.id=t"))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("single", lost, null, "lost")).get();
+            producer.send(new ProducerRecord<>("safe", "kept")).get();
+            cluster.stop(3);
+            assertThat(
+                            sum(
+                                    get(cluster.node(EMPTY_NODE), "/topics"),
+                                    "items",
+                                    "unavailablePartitions"))
+                    .isPositive();
+            Conditions.await(
+                    "the removal",
+                    TIMEOUT,
+                    () -> cluster.call("DELETE", "/nodes/n3?lose-data=true", "").status() == 200);
+            producer.commitTransaction();
+        }
+        assertThat(readCommitted(new TopicPartition("safe", 0), 1)).containsExactly("kept");
+        assertThat(TestHttp.call("DELETE", topicUrl, "").status()).isEqualTo(200);
+        assertThat(TestHttp.get(topicUrl).status()).isEqualTo(404);
+    }
+
+    private List<String> readCommitted(TopicPartition partition, int count) {
+        List<String> values = new ArrayList<>();
+        try (var consumer =
+                new KafkaConsumer<String, String>(
+                        config(bootstrap(), "isolation.level=read_committed"))) {
+            consumer.assign(List.of(partition));
+            consumer.seek(partition, 0);
+            Conditions.await(
+                    "the records of " + partition,
+                    TIMEOUT,
+                    () -> {
+                        consumer.poll(Duration.ofMillis(200))
+                                .forEach(record -> values.add(record.value()));
+                        return values.size() >= count;
+                    });
+        }
+        return values;
+    }
+
+    @Test
     void everyNodeIsABrokerWhileReplicasMove() throws Exception {
-        cluster = TestCluster.embedded(directory, 3);
-        cluster.join("cluster.replicas=false");
-        cluster.awaitBalanced();
-        admin = Admin.create(config(bootstrap()));
         create("in", PARTITIONS, 3);
         create("out", PARTITIONS, 3);
         configureGroup("sharers", "share.auto.offset.reset", "earliest");

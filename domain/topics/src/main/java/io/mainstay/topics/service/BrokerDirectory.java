@@ -1,7 +1,7 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.AdvertisedAddress;
 import io.mainstay.kernel.cluster.ClusterManager;
-import io.mainstay.kernel.cluster.ClusterMember;
 
 import java.util.Collections;
 import java.util.Optional;
@@ -31,7 +31,7 @@ record BrokerDirectory(Supplier<Optional<ClusterManager>> cluster, int self) {
                         (node, member) -> {
                             String url = member.clients().get(head);
                             if (node != self && url != null && joined.get().isReachable(node)) {
-                                found.put(node, advertisedAddress(url, member));
+                                found.put(node, AdvertisedAddress.of(url, member.address()));
                             }
                         });
         return found;
@@ -46,23 +46,5 @@ record BrokerDirectory(Supplier<Optional<ClusterManager>> cluster, int self) {
 
     boolean isReachable(int node) {
         return node == self || cluster.get().map(joined -> joined.isReachable(node)).orElse(false);
-    }
-
-    /// A listener that is bound to the wildcard address is advertised with the host of the node's
-    /// peer address.
-    private static String advertisedAddress(String url, ClusterMember member) {
-        String address = url.substring(url.indexOf("://") + "://".length());
-        String host = hostOf(address);
-        boolean isWildcard = host.equals("0.0.0.0") || isIpv6Wildcard(host);
-        return isWildcard ? hostOf(member.address()) + address.substring(host.length()) : address;
-    }
-
-    /// Matches a bracketed IPv6 address of only zeros.
-    private static boolean isIpv6Wildcard(String host) {
-        return host.matches("\\[[0:]+]");
-    }
-
-    private static String hostOf(String address) {
-        return address.substring(0, address.lastIndexOf(':'));
     }
 }
