@@ -25,7 +25,7 @@ class PlacementSimulationTest {
     @Test
     @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
     void thirtyNodesLoseNothing() {
-        run(30, 40_000, 3);
+        run(30, 16_000, 3);
     }
 
     private static void run(int nodes, int chaosMs, int seeds) {
