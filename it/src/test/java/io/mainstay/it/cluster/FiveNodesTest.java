@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /// Fails two of five nodes at once, one of them with queue replicas. Clients keep publishing,
 /// consuming, registering and sending heartbeats, and the cluster reports its remaining fault
@@ -34,6 +35,26 @@ class FiveNodesTest {
 
     private void awaitStatus(NodeProcess node, String message) {
         Conditions.await("'" + message + "'", TIMEOUT, () -> status(node).contains(message));
+    }
+
+    /// A chosen successor among five voters needs more votes than the old leader's and its own.
+    @Test
+    void leadersOfFiveVotersSpreadEvenly() throws Exception {
+        try (var cluster = TestCluster.embedded(directory, 5, "cluster.replicas=false")) {
+            cluster.awaitStatus(
+                    "round-robin leaders",
+                    status ->
+                            IntStream.range(0, 8)
+                                    .allMatch(
+                                            index ->
+                                                    TestCluster.number(
+                                                                    TestCluster.group(
+                                                                            status,
+                                                                            "services "
+                                                                                    + (index + 1)),
+                                                                    "leader")
+                                                            == index % 5 + 1));
+        }
     }
 
     @Test

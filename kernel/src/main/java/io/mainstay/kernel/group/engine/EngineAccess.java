@@ -199,12 +199,17 @@ public final class EngineAccess {
     /// If its vote were needed, no leader would ever be elected.
     ///
     /// @param candidate the node that requests the vote
+    /// @param resignedTerm a term whose leader has resigned, and is forgotten too. With more than
+    ///     three voters, its chosen successor needs the pre-vote of another follower
     /// @param nowMs the time on the engine's clock
-    static void forgetUnreachableLeader(KafkaRaftClient<?> client, int candidate, long nowMs) {
+    static void forgetUnreachableLeader(
+            KafkaRaftClient<?> client, int candidate, int resignedTerm, long nowMs) {
         QuorumState quorum = quorum(client);
         if (quorum.isFollower()) {
             FollowerState follower = quorum.followerStateOrThrow();
-            if (follower.leaderId() == candidate || follower.hasFetchTimeoutExpired(nowMs)) {
+            if (follower.leaderId() == candidate
+                    || follower.epoch() == resignedTerm
+                    || follower.hasFetchTimeoutExpired(nowMs)) {
                 HAS_FETCHED.setVolatile(follower, false);
             }
         }

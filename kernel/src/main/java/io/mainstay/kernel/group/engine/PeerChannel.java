@@ -86,6 +86,9 @@ final class PeerChannel implements NetworkChannel {
     /// The preferred next leader when this replica resigns, or -1.
     private int successor = -1;
 
+    /// The latest term whose leader has announced its resignation, or -1.
+    private int resignedTerm = -1;
+
     PeerChannel(
             LocalGroup group,
             JournalStateStore store,
@@ -350,8 +353,12 @@ final class PeerChannel implements NetworkChannel {
         KafkaRaftClient<ByteBuffer> engine =
                 Check.present(
                         client, "group %d: received a request before the engine started", group.id);
+        if (message instanceof EndQuorumEpochRequestData end) {
+            resignedTerm =
+                    Math.max(resignedTerm, end.topics().get(0).partitions().get(0).leaderEpoch());
+        }
         if (message instanceof VoteRequestData) {
-            EngineAccess.forgetUnreachableLeader(engine, node, time.milliseconds());
+            EngineAccess.forgetUnreachableLeader(engine, node, resignedTerm, time.milliseconds());
         }
         engine.handle(
                         new RaftRequest.Inbound(
