@@ -65,8 +65,8 @@ public final class HeartbeatScaleBench implements Callable<Integer> {
                                     java,
                                     serverClasspath,
                                     Files.createDirectory(directory.resolve("size-" + size)))) {
-                cluster.awaitBalanced();
-                measure(cluster.nodes(), load);
+
+                measure(cluster, load);
                 if (load.expiredLeases() + load.closedConnections() > 0) {
                     System.out.println("Invalid run: leases expired or streams were closed");
                     return 1;
@@ -76,13 +76,15 @@ public final class HeartbeatScaleBench implements Callable<Integer> {
         return 0;
     }
 
-    private void measure(List<RegistryTarget> nodes, StreamHeartbeatLoad load) throws Exception {
+    private void measure(MainstayBenchCluster cluster, StreamHeartbeatLoad load) throws Exception {
+        List<RegistryTarget> nodes = cluster.nodes();
         load.openStreams(
                 nodes.stream().map(RegistryTarget::streamPort).toList(), streams, LEASE_MS);
         for (int i = 0; i < instancesPerStream; i++) {
             load.register("SCALE-", SERVICES);
         }
         load.runPaced(warmUpSeconds);
+        cluster.awaitBalanced();
         double[] cpuSeconds = new double[nodes.size()];
         for (int i = 0; i < nodes.size(); i++) {
             cpuSeconds[i] = -ProcessUsage.cpuSecondsWithoutJit(nodes.get(i).pid());

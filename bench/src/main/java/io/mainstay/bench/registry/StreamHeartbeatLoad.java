@@ -4,13 +4,19 @@ import io.mainstay.bench.stream.BenchRegisterFrames;
 import io.mainstay.bench.stream.ConnectionPoller;
 import io.mainstay.bench.stream.CountingConnection;
 import io.mainstay.bench.stream.RegistryStreamConnection;
+import io.mainstay.registry.v1.ClientFrame;
 import io.mainstay.registry.v1.Hello;
 import io.mainstay.registry.v1.Result;
 import io.mainstay.registry.v1.ServerFrame;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
@@ -22,6 +28,8 @@ final class StreamHeartbeatLoad implements AutoCloseable {
 
     private final ConnectionPoller loop = new ConnectionPoller();
     private final List<CountingConnection> connections = new ArrayList<>();
+    private final Map<RegistryStreamConnection, ClientFrame.Builder> pending = new HashMap<>();
+    private final Set<String> reportedFailures = new HashSet<>();
     private int welcomes;
     private int registered;
     private int expiredLeases;
@@ -69,8 +77,11 @@ final class StreamHeartbeatLoad implements AutoCloseable {
     void register(String service, int services) throws IOException {
         int first = registered;
         for (int i = 0; i < connections.size(); i++) {
-            ((RegistryStreamConnection) connections.get(i))
-                    .send(BenchRegisterFrames.of(service + i % services, "i" + (first + i), i));
+            var stream = (RegistryStreamConnection) connections.get(i);
+            ClientFrame.Builder frame =
+                    BenchRegisterFrames.of(service + i % services, "i" + (first + i), i);
+            pending.put(stream, frame);
+            stream.send(frame);
             if (i % 100 == 0) {
                 loop.poll(1);
             }
@@ -89,7 +100,10 @@ final class StreamHeartbeatLoad implements AutoCloseable {
     private void pollOrTimeOut(long deadline, String progress) throws IOException {
         loop.poll(100);
         if (System.nanoTime() > deadline) {
-            throw new IOException(progress + " before the 60 s timeout");
+            throw new IOException(
+                    progress
+                            + " before the 60 s timeout; closed connections: "
+                            + closedConnections());
         }
     }
 
@@ -97,14 +111,25 @@ final class StreamHeartbeatLoad implements AutoCloseable {
             throws IOException {
         switch (frame.getFrameCase()) {
             case WELCOME -> welcomes++;
-            case RESULT -> {
-                if (frame.getResult().getCode() != Result.Code.DONE) {
-                    throw new IOException(frame.getResult().getMessage());
-                }
-                registered++;
-            }
+            case RESULT -> onResult(connection, frame.getResult());
             case LOST -> expiredLeases += frame.getLost().getInstancesCount();
             case UPDATE, FRAME_NOT_SET -> {}
+        }
+    }
+
+    /// Retries a transient failure, as a real client does.
+    private void onResult(RegistryStreamConnection connection, Result result) throws IOException {
+        if (result.getCode() == Result.Code.DONE) {
+            registered++;
+            return;
+        }
+        if (reportedFailures.add(result.getMessage())) {
+            System.out.println(
+                    "Registration failed with " + result.getCode() + ": " + result.getMessage());
+        }
+        if (result.getCode() == Result.Code.UNAVAILABLE
+                || result.getCode() == Result.Code.UNKNOWN) {
+            connection.send(Objects.requireNonNull(pending.get(connection)));
         }
     }
 
