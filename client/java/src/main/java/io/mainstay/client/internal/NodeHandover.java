@@ -175,7 +175,7 @@ final class NodeHandover {
         private boolean isTarget(Welcome welcome) {
             return welcome.getClusterId().equals(clusterId)
                     && redirect.getTargetsList().stream()
-                            .anyMatch(target -> target.getNodeId().equals(welcome.getNodeId()));
+                            .anyMatch(target -> target.getNodeNumber() == welcome.getNodeNumber());
         }
 
         @Override

@@ -23,7 +23,7 @@ final class FakeNodeTransport implements Transport {
     /// The time at which each stream was opened.
     final List<Long> opened = new ArrayList<>();
 
-    String nodeId = "n1";
+    int nodeNumber = 1;
     String clusterId = "c1";
     boolean unresponsive;
     boolean resumesSessions = true;
@@ -96,7 +96,8 @@ final class FakeNodeTransport implements Transport {
                                                             resumesSessions
                                                                     && frame.getHello().hasResume())
                                                     .setClusterId(clusterId)
-                                                    .setNodeId(nodeId)
+                                                    .setNodeId("n1")
+                                                    .setNodeNumber(nodeNumber)
                                                     .setBeatIntervalMs(1_000)
                                                     .setLeaseMs(5_000))
                                     .build());

@@ -36,7 +36,7 @@ class NodeHandoverTest {
 
     @BeforeEach
     void connect() {
-        second.nodeId = "n2";
+        second.nodeNumber = 2;
         Transport nodes =
                 new Transport() {
                     @Override
@@ -74,7 +74,7 @@ class NodeHandoverTest {
                                         .setAddress(address)
                                         .addTargets(
                                                 Redirect.Target.newBuilder()
-                                                        .setNodeId("n2")
+                                                        .setNodeNumber(2)
                                                         .setAddress("second:1")))
                         .build());
         loop.advance(10);
@@ -108,7 +108,7 @@ class NodeHandoverTest {
         switch (fault) {
             case "silent" -> second.unresponsive = true;
             case "rejecting" -> second.rejection = "No.";
-            case "other node" -> second.nodeId = "n3";
+            case "other node" -> second.nodeNumber = 3;
             case "other cluster" -> second.clusterId = "c2";
             default -> link.services();
         }

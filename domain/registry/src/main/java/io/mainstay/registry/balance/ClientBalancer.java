@@ -57,6 +57,11 @@ public final class ClientBalancer {
         rpc.serve(REPORT, (node, load, done) -> done.accept(onReport(node, load)));
     }
 
+    /// Returns the raft id of this node.
+    public int self() {
+        return rpc.transport().self();
+    }
+
     /// Reports this node's clients. Call it every [#INTERVAL].
     ///
     /// @param redirect receives this node's address and its moves, if there are any, on any thread

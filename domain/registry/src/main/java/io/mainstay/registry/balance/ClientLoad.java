@@ -5,14 +5,14 @@ import io.mainstay.common.FieldWriter;
 
 /// The streaming clients of a node that can take more of them.
 ///
-/// @param nodeId the value of `node.id`
+/// @param node its raft id
 /// @param address the `host:port` of its streaming listener
-public record ClientLoad(String nodeId, String address, int clients) {
+public record ClientLoad(int node, String address, int clients) {
     void write(FieldWriter out) {
-        out.text(nodeId).text(address).number(clients);
+        out.number(node).text(address).number(clients);
     }
 
     static ClientLoad read(FieldReader in) {
-        return new ClientLoad(in.text(), in.text(), (int) in.number());
+        return new ClientLoad((int) in.number(), in.text(), (int) in.number());
     }
 }

@@ -143,7 +143,7 @@ public final class RegistryDomain implements Domain {
                 .map(
                         url ->
                                 new ClientLoad(
-                                        member.name(),
+                                        self,
                                         AdvertisedAddress.of(url, member.address()),
                                         clients));
     }

@@ -42,7 +42,7 @@ class ClientBalancerTest {
                             count ->
                                     unfit.contains(node)
                                             ? Optional.empty()
-                                            : Optional.of(new ClientLoad("" + node, "", count))));
+                                            : Optional.of(new ClientLoad(node, "", count))));
         }
     }
 
@@ -68,9 +68,7 @@ class ClientBalancerTest {
     private void redirect(int node, ClientMoves moves) {
         clients[node] -= moves.count();
         random.ints(moves.count(), 0, moves.targets().size())
-                .forEach(
-                        index ->
-                                arrivals.add(Integer.valueOf(moves.targets().get(index).nodeId())));
+                .forEach(index -> arrivals.add(moves.targets().get(index).node()));
     }
 
     @ParameterizedTest

@@ -66,7 +66,14 @@ public final class GrpcHead implements Head {
         OpenRegistryStreams openStreams = new OpenRegistryStreams();
         RegistryStream.Context shared =
                 new RegistryStream.Context(
-                        config, registry, sessions, push, authenticator, pending, openStreams);
+                        config,
+                        balancer.self(),
+                        registry,
+                        sessions,
+                        push,
+                        authenticator,
+                        pending,
+                        openStreams);
         ServerCallHandler<ClientFrame, byte[]> handler =
                 new ServerCallHandler<>() {
                     @Override

@@ -170,7 +170,7 @@ final class RegistryFrameMapper {
         for (ClientLoad target : targets) {
             redirect.addTargets(
                     Redirect.Target.newBuilder()
-                            .setNodeId(target.nodeId())
+                            .setNodeNumber(target.node())
                             .setAddress(target.address()));
         }
         return ServerFrame.newBuilder().setRedirect(redirect).build().toByteArray();

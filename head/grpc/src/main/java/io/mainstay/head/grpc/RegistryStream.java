@@ -58,6 +58,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
     /// @param openStreams authenticated streams
     record Context(
             GrpcHeadConfig config,
+            int nodeNumber,
             ServiceRegistry registry,
             RegistrySessionManager sessions,
             PushEngine push,
@@ -396,6 +397,7 @@ final class RegistryStream extends ServerCall.Listener<ClientFrame>
                                         .setResumed(resumed != null)
                                         .setClusterId(context.config().clusterId())
                                         .setNodeId(context.config().nodeId())
+                                        .setNodeNumber(context.nodeNumber())
                                         .setBeatIntervalMs(opened.terms().lease().intervalMs())
                                         .setLeaseMs(opened.terms().lease().durationMs())
                                         .setGraceMs(opened.terms().graceMs()))
