@@ -21,16 +21,17 @@ import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/// A cluster grows from one node to six, and its first node gives up all replicas, under the open
-/// channels of RabbitMQ's client.
+/// Raft groups are added, moved and lost under the open channels of RabbitMQ's client.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class AmqpScaleOutTest {
 
@@ -40,6 +41,7 @@ class AmqpScaleOutTest {
     @TempDir Path home;
     private TestCluster<EmbeddedNode> cluster;
     private final List<Connection> connections = new ArrayList<>();
+    private final Set<Route> routes = EnumSet.allOf(Route.class);
     private final List<QueueFlow> flows = new ArrayList<>();
     private final ScheduledExecutorService publishers = Executors.newScheduledThreadPool(16);
 
@@ -51,14 +53,8 @@ class AmqpScaleOutTest {
     }
 
     @Test
-    void channelsOutlastGrowthAndMoves() throws Exception {
+    void channelsOutlastGrowthToSixNodes() throws Exception {
         cluster = TestCluster.embedded(home, 1);
-        Channel idle = connect(1).createChannel();
-        idle.queueDeclare("checks", true, false, false, null);
-        idle.queueDeclare("idle", true, false, false, QUORUM);
-        idle.confirmSelect();
-        publish(idle, "idle");
-        assertThat(idle.messageCount("idle")).isOne();
         startFlows("first", 1, 1);
 
         cluster.growTo(3);
@@ -81,12 +77,27 @@ class AmqpScaleOutTest {
                                                                                 queue, "leader"))
                                                         && !members(queue).contains("rabbit@n4")));
         assertNewQueuesSpread();
+    }
+
+    @Test
+    void channelsOutlastTheEvacuationOfTheirNode() throws Exception {
+        routes.remove(Route.FIVE_REPLICAS);
+        cluster = TestCluster.embedded(home, 1, "cluster.max-moves-per-node=16");
+        Channel idle = connect(1).createChannel();
+        idle.queueDeclare("idle", true, false, false, QUORUM);
+        idle.confirmSelect();
+        publish(idle, "idle");
+        assertThat(idle.messageCount("idle")).isOne();
+        startFlows("first", 1, 1);
+        cluster.growTo(4);
+        cluster.awaitBalanced();
+        startFlows("later", 2, 1);
 
         assertThat(
                         cluster.call(
                                         "POST",
                                         "/copies",
-                                        CliJson.write(Map.of("from", "n1", "to", "n6")))
+                                        CliJson.write(Map.of("from", "n1", "to", "n4")))
                                 .status())
                 .isEqualTo(200);
         for (String name :
@@ -106,7 +117,6 @@ class AmqpScaleOutTest {
                                 && count.intValue() == 2);
         assertThat(idle.basicGet("idle", true)).isNotNull();
         assertThat(connect(4).createChannel().queueDelete("idle").getMessageCount()).isOne();
-        assertQueueIsLostWithItsOnlyNode();
     }
 
     private void assertNewQueuesSpread() throws Exception {
@@ -120,9 +130,12 @@ class AmqpScaleOutTest {
         assertThat(queuesByLeader).hasSize(5);
     }
 
-    private void assertQueueIsLostWithItsOnlyNode() throws Exception {
-        publishers.shutdown();
-        connect(6)
+    @Test
+    void queueIsDeletedWithItsOnlyNode() throws Exception {
+        cluster = TestCluster.embedded(home, 3);
+        cluster.join("cluster.replicas=false");
+        cluster.awaitBalanced();
+        connect(3)
                 .createChannel()
                 .queueDeclare(
                         "lost",
@@ -130,17 +143,17 @@ class AmqpScaleOutTest {
                         false,
                         false,
                         Map.of("x-queue-type", "quorum", "x-replicas", 1));
-        assertThat(members(queue(4, "lost"))).containsExactly("rabbit@n6");
+        assertThat(members(queue(4, "lost"))).containsExactly("rabbit@n3");
         String check = "health/checks/quorum-queues-without-elected-leaders/all-vhosts/pattern/";
         assertThat(get(4, check + "lost").status()).isEqualTo(200);
-        cluster.stop(6);
+        cluster.stop(3);
         Conditions.await(
                 "a failed health check", TIMEOUT, () -> get(4, check + "lost").status() == 503);
         assertThat(get(4, check + "unrelated").status()).isEqualTo(200);
         Conditions.await(
                 "the node's removal",
                 TIMEOUT,
-                () -> cluster.call("DELETE", "/nodes/n6?lose-data=true", "").status() == 200);
+                () -> cluster.call("DELETE", "/nodes/n3?lose-data=true", "").status() == 200);
         Conditions.await(
                 "the queue's deletion", TIMEOUT, () -> get(4, "queues/%2F/lost").status() == 404);
     }
@@ -148,7 +161,8 @@ class AmqpScaleOutTest {
     private void startFlows(String prefix, int fromNode, int toNode) throws Exception {
         Connection from = connect(fromNode);
         Connection to = connect(toNode);
-        for (Route route : Route.values()) {
+        from.createChannel().queueDeclare("checks", true, false, false, null);
+        for (Route route : routes) {
             QueueFlow flow = new QueueFlow(prefix, route, from, to);
             flows.add(flow);
             var _ = publishers.scheduleWithFixedDelay(flow::publish, 0, 250, TimeUnit.MILLISECONDS);
