@@ -73,6 +73,13 @@ public final class BackupFrameReader {
         return new BackupFrame(type, ByteBuffer.wrap(bytes, 0, length).slice());
     }
 
+    /// Reads all remaining frames, and forwards those before the last.
+    public void transferTo(BackupFrameSink sink) throws IOException {
+        for (BackupFrame frame = next(); frame.type() != BackupFrame.Type.END; frame = next()) {
+            sink.write(frame.type(), frame.payload());
+        }
+    }
+
     /// Returns the number of bytes read.
     public long position() {
         return position;

@@ -3,10 +3,11 @@ package io.mainstay.common.backup;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
 /// Writes the frames of a backup. Confined to one thread; the caller owns the stream.
-public final class BackupFrameWriter {
+public final class BackupFrameWriter implements BackupFrameSink {
 
     private final OutputStream out;
     private final CRC32C crc = new CRC32C();
@@ -16,7 +17,7 @@ public final class BackupFrameWriter {
         this.out = out;
     }
 
-    /// @param parts buffers whose remaining bytes are concatenated to form the payload
+    @Override
     public void write(BackupFrame.Type type, ByteBuffer... parts) throws IOException {
         if (!started) {
             started = true;
@@ -35,6 +36,13 @@ public final class BackupFrameWriter {
             add(part.duplicate());
         }
         out.write(ByteBuffer.allocate(Integer.BYTES).putInt((int) crc.getValue()).array());
+    }
+
+    /// Ends the backup as unusable.
+    public void abort(IOException cause) throws IOException {
+        write(
+                BackupFrame.Type.FAILED,
+                StandardCharsets.UTF_8.encode(String.valueOf(cause.getMessage())));
     }
 
     private void add(ByteBuffer bytes) throws IOException {

@@ -89,7 +89,7 @@ public final class DirectoryUpgrade {
             GroupInfo group = GroupInfo.of(old.id());
             if (!isNew(group)) {
                 old.log().truncateToLatestSnapshot();
-                timeMs = Math.max(timeMs, replayInto(old, migration.sources(group)));
+                timeMs = Math.max(timeMs, replayInto(journal, old, migration.sources(group)));
                 end = Math.max(end, old.log().endOffset().offset());
             }
         }
@@ -107,14 +107,17 @@ public final class DirectoryUpgrade {
     }
 
     /// Restores the group's snapshot into `machines`, applies its log, and returns the timestamp of
-    /// the last entry. The whole log of a sole voter counts as committed.
-    private long replayInto(GroupStorage old, List<StateMachine<?, ?>> machines)
+    /// the last entry. The whole log of a sole voter counts as committed. Skips large commands.
+    static long replayInto(Journal journal, GroupStorage old, List<StateMachine<?, ?>> machines)
             throws IOException {
-        if (machines.isEmpty() || old.snapshots().latest().isEmpty()) {
+        if (machines.isEmpty() || (old.snapshots().latest().isEmpty() && old.log().isEmpty())) {
             return 0;
         }
         StateMachineSet readers = StateMachineSet.subset(machines);
-        OffsetAndEpoch id = old.snapshots().latestFor(old.log().startOffset());
+        OffsetAndEpoch id =
+                old.snapshots().latest().isEmpty()
+                        ? SnapshotStore.INITIAL
+                        : old.snapshots().latestFor(old.log().startOffset());
         SnapshotStore.State state = old.snapshots().readState(id);
         readers.restore(state.machines());
         long timeMs = state.timeMs();
@@ -125,8 +128,14 @@ public final class DirectoryUpgrade {
                     for (Record record : batch) {
                         ByteBuffer entry = record.value();
                         timeMs = LogEntryCodec.timeMs(entry);
-                        readers.apply(
-                                record.offset(), 0, entry, new ArrayList<>(), new ArrayList<>());
+                        if (!LogEntryCodec.isLarge(entry)) {
+                            readers.apply(
+                                    record.offset(),
+                                    0,
+                                    entry,
+                                    new ArrayList<>(),
+                                    new ArrayList<>());
+                        }
                     }
                 }
             }

@@ -1,7 +1,10 @@
 package io.mainstay.kernel.directory;
 
 import io.mainstay.common.Check;
+import io.mainstay.kernel.cluster.Placement;
+import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.group.GroupInfo;
+import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.engine.GroupStorage;
 import io.mainstay.kernel.group.engine.GroupWiring;
 import io.mainstay.kernel.group.engine.InitialVoters;
@@ -9,8 +12,11 @@ import io.mainstay.kernel.group.log.BatchRef;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.log.LogEntryCodec;
 import io.mainstay.kernel.group.log.ReplayDispatcher;
+import io.mainstay.kernel.group.snapshot.SnapshotStore;
 import io.mainstay.kernel.group.transport.PeerLink;
 import io.mainstay.kernel.journal.Journal;
+import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.kernel.placement.DataGroupsMachine;
 import io.mainstay.platform.Platform;
 
 import org.apache.kafka.common.message.VotersRecord;
@@ -21,7 +27,7 @@ import org.apache.kafka.server.common.OffsetAndEpoch;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +39,8 @@ import java.util.TreeMap;
 ///
 /// ```
 /// identity   gets a new cluster id, so that nodes of the old cluster reject this one
-/// journal    each group's log gets a control record with the new voter set
+/// journal    each group's log gets a control record with the new voter set;
+///            a data group without a replica here starts empty
 /// ```
 /// A crash between the steps leaves a node that waits forever for the old voters; running the
 /// procedure again completes it. Entries that only this replica had received become committed.
@@ -44,59 +51,112 @@ public final class ForceNewCluster {
     private final Platform platform;
     private final Journal journal;
     private final NodeIdentity identity;
+    private final GroupWiring wiring = new GroupWiring(PeerLink.NONE);
     private final Map<Integer, GroupStorage> storageByGroup = new TreeMap<>();
 
     private ForceNewCluster(Platform platform, Journal journal) throws IOException {
         this.platform = platform;
         this.journal = journal;
         this.identity = NodeIdentity.read(platform.disk());
-        GroupWiring wiring = new GroupWiring(PeerLink.NONE);
         Map<Integer, Journal.ReplayHandler> replays = new HashMap<>();
         for (GroupInfo group : identity.groups(false)) {
-            GroupStorage storage =
-                    GroupStorage.open(
-                            group.id(),
-                            identity.nodeId(),
-                            identity.bootstraps(group.id()),
-                            platform,
-                            journal,
-                            wiring.newPayloadCache(),
-                            wiring);
-            storageByGroup.put(group.id(), storage);
-            replays.put(group.id(), storage.replay());
+            if (!(group.isData() && identity.dataResetPending())) {
+                replays.put(group.id(), open(group.id()).replay());
+            }
         }
         journal.replay(new ReplayDispatcher(replays));
     }
 
-    /// The extent of one raft group's log in a data directory.
-    ///
-    /// @param end the end offset of the log; among replicas, the one with the highest has the most
-    ///     data
-    /// @param timeMs the timestamp of the last entry in Unix milliseconds, or 0 if there is none
-    public record GroupSummary(String group, long end, long timeMs) {}
-
-    /// @param journal the freshly opened journal of a stopped node
-    public static List<GroupSummary> inspect(Platform platform, Journal journal)
-            throws IOException {
-        ForceNewCluster directory = new ForceNewCluster(platform, journal);
-        List<GroupSummary> all = new ArrayList<>();
-        for (GroupStorage group : directory.storageByGroup.values()) {
-            all.add(
-                    new GroupSummary(
-                            GroupInfo.of(group.id()).name(),
-                            group.log().endOffset().offset(),
-                            directory.lastEntryTimeMs(group)));
-        }
-        return all;
+    private GroupStorage open(int group) throws IOException {
+        GroupStorage storage =
+                GroupStorage.open(
+                        group,
+                        identity.nodeId(),
+                        identity.bootstraps(group),
+                        platform,
+                        journal,
+                        wiring.newPayloadCache(),
+                        wiring);
+        storageByGroup.put(group, storage);
+        return storage;
     }
 
-    /// Rewrites the data directory. Durable on return.
+    /// The extent of one raft group's log in a data directory.
+    ///
+    /// @param term the term of the last entry
+    /// @param end the end offset of the log
+    /// @param timeMs the timestamp of the last entry in Unix milliseconds, or 0 if there is none
+    public record GroupSummary(int term, long end, long timeMs) {
+        /// Raft's order: the greatest log has every committed entry that any of the others has.
+        public static final Comparator<GroupSummary> UP_TO_DATE =
+                Comparator.comparingInt(GroupSummary::term).thenComparingLong(GroupSummary::end);
+    }
+
+    /// The content of a data directory.
+    ///
+    /// @param logs by group id; without node-local groups, and replicas that have received nothing
+    /// @param dataGroups the cluster's data groups, according to this replica of `meta`
+    public record Inventory(
+            NodeIdentity identity, Map<Integer, GroupSummary> logs, DataGroups dataGroups) {}
+
+    /// See [#run] for the parameters.
+    public static Inventory inspect(Platform platform, Journal journal, int dataGroups)
+            throws IOException {
+        ForceNewCluster directory = new ForceNewCluster(platform, journal);
+        Map<Integer, GroupSummary> logs = new TreeMap<>();
+        for (GroupStorage group : directory.storageByGroup.values()) {
+            JournalRaftLog log = group.log();
+            OffsetAndEpoch end =
+                    group.snapshots()
+                            .latest()
+                            .filter(snapshot -> !log.coversSnapshot(snapshot))
+                            .orElse(
+                                    new OffsetAndEpoch(
+                                            log.endOffset().offset(), log.lastFetchedEpoch()));
+            if (end.offset() > 0) {
+                logs.put(
+                        group.id(),
+                        new GroupSummary(
+                                end.epoch(), end.offset(), directory.lastEntryTimeMs(group)));
+            }
+        }
+        return new Inventory(directory.identity, logs, directory.readDataGroups(dataGroups));
+    }
+
+    private DataGroups readDataGroups(int defaultCount) throws IOException {
+        int count = identity.dataGroups() > 0 ? identity.dataGroups() : defaultCount;
+        PlacementMachine placement =
+                new PlacementMachine(
+                        Placement.initial(count, Math.max(1, identity.serviceGroups())));
+        DataGroupsMachine groups =
+                new DataGroupsMachine(() -> placement.applied().queues().groups());
+        GroupStorage meta =
+                Check.present(storageByGroup.get(GroupKind.META.id(1)), "the storage of meta");
+        DirectoryUpgrade.replayInto(journal, meta, List.of(placement, groups));
+        return groups.applied();
+    }
+
+    /// Rewrites the data directory, which then hosts exactly the active data groups. Durable on return.
     ///
     /// @param journal the freshly opened journal of a stopped node; the caller closes it
-    /// @param dataGroups the number of data groups to create if the directory has none
+    /// @param dataGroups the number of data groups, if neither the directory nor `meta` records it
     public static void run(Platform platform, Journal journal, int dataGroups) throws IOException {
         ForceNewCluster directory = new ForceNewCluster(platform, journal);
-        NodeIdentity newIdentity = directory.identity.withNewClusterId(platform, dataGroups);
+        DataGroups groups = directory.readDataGroups(dataGroups);
+        for (int id : groups.ids()) {
+            if (!directory.storageByGroup.containsKey(id)) {
+                // The journal may have records of an earlier replica.
+                SnapshotStore.deleteAll(platform.disk(), id);
+                directory.open(id).log().resetToSnapshot(SnapshotStore.INITIAL);
+            }
+        }
+        journal.flush();
+        journal.sync();
+        NodeIdentity newIdentity =
+                directory
+                        .identity
+                        .hosting(groups.initialCount(), groups.ids())
+                        .withNewClusterId(platform);
         newIdentity.write(platform.disk());
         InitialVoters soleVoter = InitialVoters.soleVoter(newIdentity);
         directory

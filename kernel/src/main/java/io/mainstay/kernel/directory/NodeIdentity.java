@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -87,7 +88,7 @@ public record NodeIdentity(
     /// The format of a directory that lists its data replicas.
     private static final int FORMAT_WITH_REPLICAS = 4;
 
-    private static final String FILE = "identity";
+    public static final String FILE = "identity";
     private static final String JOINED = "joined=true";
     private static final String DATA_FROM_OTHERS = "queues.from-others=true";
     private static final String DATA_RESET_PENDING = "queues.anew=true";
@@ -247,29 +248,31 @@ public record NodeIdentity(
                 dataReplicas);
     }
 
-    /// Returns this identity with a new cluster id. The directory id, and so the voter, stays the
-    /// same.
-    ///
-    /// @param groups the number of data groups to create if the directory has none because they
-    ///     were on other nodes
-    /// @throws IOException if the directory has only some of the data groups
-    public NodeIdentity withNewClusterId(Platform platform, int groups) throws IOException {
-        if (!dataReplicas.isEmpty() && dataReplicas.size() < dataGroups) {
-            throw new IOException(
-                    "This data directory has replicas of only %d of the cluster's %d data groups; use one that has all of them"
-                            .formatted(dataReplicas.size(), dataGroups));
-        }
+    /// Returns this identity with a new cluster id, as the node that bootstrapped it. The replica ids,
+    /// and so the voters, stay the same.
+    public NodeIdentity withNewClusterId(Platform platform) {
         return new NodeIdentity(
-                Math.min(format, FORMAT),
+                format,
                 nodeId,
-                dataGroups == 0 ? groups : dataGroups,
+                dataGroups,
                 serviceGroups,
                 randomUuid(platform).toString(),
                 directoryId,
                 false,
                 false,
-                dataGroups == 0 || dataResetPending,
-                Collections.emptySortedMap());
+                dataResetPending,
+                dataReplicas);
+    }
+
+    /// Returns this identity with exactly these data groups, each under the directory's id. Their
+    /// voters must then be replaced, see [ForceNewCluster].
+    ///
+    /// @param initialGroups the number of data groups that the cluster was bootstrapped with
+    public NodeIdentity hosting(int initialGroups, Collection<Integer> groups) {
+        SortedMap<Integer, Uuid> replicas = new TreeMap<>();
+        groups.stream().filter(GroupKind.DATA::has).forEach(id -> replicas.put(id, directoryId));
+        // An older directory has all groups, and keeps its format until it is upgraded.
+        return format < FORMAT ? this : withDataReplicas(initialGroups, replicas);
     }
 
     /// Returns the raft groups with a replica in this directory, ordered by id.
@@ -300,7 +303,8 @@ public record NodeIdentity(
         return new Uuid(platform.random().nextLong() | 1, platform.random().nextLong());
     }
 
-    public void write(Disk disk) throws IOException {
+    /// Returns the content of the file.
+    public ByteBuffer encode() {
         String fields =
                 "format=%d\nnode.id=%d\ngroups.data=%d\ngroups.services=%d\ncluster=%s\ndirectory=%s\n"
                                 .formatted(
@@ -317,10 +321,14 @@ public record NodeIdentity(
                                 ? ""
                                 : DATA_REPLICAS + "=" + formatReplicas() + "\n");
         String text = fields + CHECKSUM + "=" + checksum(fields) + "\n";
+        return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    public void write(Disk disk) throws IOException {
         String temporary = FILE + ".tmp";
         try (Disk.File file = disk.open(temporary, true)) {
             file.truncate(0);
-            file.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), 0);
+            file.write(encode(), 0);
             file.sync();
         }
         disk.rename(temporary, FILE);

@@ -194,7 +194,7 @@ public final class RaftGroups implements AutoCloseable {
     /// journal grows meanwhile. A snapshot that was already in progress may still complete and
     /// replace the previous one. Do not call it on a kernel thread.
     ///
-    /// @throws IOException if another backup or a replica change is in progress
+    /// @throws IOException if a replica change is in progress
     public Closeable pinFiles() throws IOException {
         return scheduler.pinFiles();
     }
@@ -238,9 +238,7 @@ public final class RaftGroups implements AutoCloseable {
     /// from a backup, and clients must not mistake its offsets and revisions for later ones. See
     /// [io.mainstay.kernel.directory.ForceNewCluster] for a node that had peers.
     public static void assignNewClusterId(Platform platform) throws IOException {
-        NodeIdentity.read(platform.disk())
-                .withNewClusterId(platform, RaftGroupsConfig.DEFAULT.dataGroups())
-                .write(platform.disk());
+        NodeIdentity.read(platform.disk()).withNewClusterId(platform).write(platform.disk());
     }
 
     /// Returns the id that identifies the cluster for the lifetime of its data. Offsets and

@@ -83,6 +83,11 @@ public record RpcMethod<Q, A>(
         public static final int TRANSACTION_AWAIT = 122;
         public static final int TRANSACTION_CLIENTS = 123;
         public static final int TRANSACTION_RELAY = 124;
+        public static final int CUT_MARK = 130;
+        public static final int CUT_HOLD = 131;
+        public static final int BACKUP_PIN = 132;
+        public static final int BACKUP_LEASE = 133;
+        public static final int BACKUP_READ = 134;
 
         public static final int REGISTRY_CLIENT_LOAD = 190;
 

@@ -16,9 +16,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
 
-/// Finds another node with a replica of a raft group, preferably its leader. Asks all nodes, and
-/// caches the result briefly. Thread-safe.
+/// Finds another node with a replica of a raft group, preferably its leader. Uses the
+/// leader that this node knows. If there is none or it has just failed, asks all nodes, and caches
+/// the result briefly. Thread-safe.
 final class ReplicaLocator {
 
     /// Passed to the caller if no node can serve the group.
@@ -66,6 +68,11 @@ final class ReplicaLocator {
 
     private final Map<Integer, Search> searches = new HashMap<>();
 
+    /// The node that last failed to serve each group. Guarded by this object.
+    private final Map<Integer, Location> failures = new HashMap<>();
+
+    private volatile IntUnaryOperator knownLeader = _ -> NO_NODE;
+
     /// One round of requests to all nodes. Its fields are guarded by the locator.
     private static final class Search {
         final List<Consumer<Integer>> waiting = new ArrayList<>();
@@ -77,6 +84,17 @@ final class ReplicaLocator {
     ReplicaLocator(PeerRpc rpc, Clock clock) {
         this.rpc = rpc;
         this.clock = clock;
+    }
+
+    void setKnownLeaders(IntUnaryOperator leaderOf) {
+        knownLeader = leaderOf;
+    }
+
+    private synchronized boolean hasJustFailed(int group, int node) {
+        Location failed = failures.get(group);
+        return failed != null
+                && failed.node == node
+                && clock.nanoTime() - failed.foundAt < MAX_AGE_NANOS;
     }
 
     static Presence presenceOf(@Nullable RaftGroup replica) {
@@ -92,6 +110,17 @@ final class ReplicaLocator {
 
     /// @param done receives a node id or [#NO_NODE], on any thread
     void locate(int group, Consumer<Integer> done) {
+        int leader = knownLeader.applyAsInt(group);
+        if (leader != NO_NODE
+                && leader != rpc.transport().self()
+                && !hasJustFailed(group, leader)) {
+            done.accept(leader);
+        } else {
+            search(group, done);
+        }
+    }
+
+    private void search(int group, Consumer<Integer> done) {
         Set<Integer> others = rpc.transport().others();
         Location known;
         Search started = null;
@@ -148,6 +177,7 @@ final class ReplicaLocator {
 
     /// Forgets a node that has failed to serve the group.
     synchronized void forget(int group, int node) {
+        failures.put(group, new Location(node, clock.nanoTime()));
         Location known = locations.get(group);
         if (known != null && known.node == node) {
             locations.remove(group);

@@ -5,6 +5,7 @@ import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.ReplicaListener;
+import io.mainstay.kernel.placement.GroupDirectory;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.rpc.RpcTransport;
 import io.mainstay.platform.Clock;
@@ -29,6 +30,7 @@ public final class ServiceRuntime implements AutoCloseable {
     private final IntSupplier dataGroups;
     private final ServiceTimers timers;
     private final RpcTransport transport;
+    private final ReplicaLocator locator;
     private final RemoteReplicas remote;
     private final LargeResponses largeResponses;
     private final RequestRetrier retrier;
@@ -54,7 +56,8 @@ public final class ServiceRuntime implements AutoCloseable {
         this.timers = new ServiceTimers(clock, TICK);
         this.transport = rpc.transport();
         this.largeResponses = new LargeResponses(rpc, clock);
-        this.remote = new RemoteReplicas(rpc, new ReplicaLocator(rpc, clock), largeResponses);
+        this.locator = new ReplicaLocator(rpc, clock);
+        this.remote = new RemoteReplicas(rpc, locator, largeResponses);
         this.retrier = new RequestRetrier(clock);
         this.leaderCalls = new LeaderCalls(hosted, remote, retrier);
         scope.add(retrier::close);
@@ -102,6 +105,12 @@ public final class ServiceRuntime implements AutoCloseable {
     /// share a thread, so none may block or take long. An exception is logged.
     public void every(Duration period, Runnable task) {
         scope.add(timers.every(period, task));
+    }
+
+    /// Sends requests to the leaders that the directory knows, without a search.
+    public void useDirectory(GroupDirectory directory) {
+        locator.setKnownLeaders(
+                group -> directory.isShared() ? directory.leader(group) : ReplicaLocator.NO_NODE);
     }
 
     public LeaderCalls leaderCalls() {

@@ -40,8 +40,21 @@ class ReplicatedServiceSimulationTest {
                                 counts.remoteWrites,
                                 counts.remoteReads,
                                 counts.leaderTicks,
+                                counts.largeResponses,
                                 counts.closedReplicas))
                 .allMatch(count -> count > 0);
+    }
+
+    @Test
+    void cutContainsTheCausesOfItsWrites() {
+        TicketWorkload.Counts counts = new TicketWorkload.Counts();
+        SimulationRunner.run(
+                "kernel ReplicatedServiceSimulationTest#cutContainsTheCausesOfItsWrites",
+                2,
+                4,
+                ReplicatedServiceSimulationTest::faults,
+                () -> new TicketWorkload(counts, UnaryOperator.identity()).withCuts());
+        assertThat(counts.cuts).isPositive();
     }
 
     @Test

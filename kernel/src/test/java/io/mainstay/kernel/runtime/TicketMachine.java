@@ -9,6 +9,7 @@ import io.mainstay.kernel.rpc.RpcMethod;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /// Gives each ticket the next position, starting at 1. A ticket that is applied twice fails the
 /// simulation.
@@ -28,6 +29,13 @@ final class TicketMachine extends SmallMachine<Long, Long> {
         return tickets;
     }
 
+    private final BiConsumer<Long, Long> onApplied;
+
+    /// @param onApplied receives each ticket and its offset
+    TicketMachine(BiConsumer<Long, Long> onApplied) {
+        this.onApplied = onApplied;
+    }
+
     @Override
     public MachineId id() {
         return MachineId.PROBE;
@@ -40,6 +48,7 @@ final class TicketMachine extends SmallMachine<Long, Long> {
 
     @Override
     public Applied<Long> apply(long offset, long timeMs, Long ticket) {
+        onApplied.accept(ticket, offset);
         SimHost.require(!tickets.contains(ticket), "ticket %d is applied twice", ticket);
         tickets.add(ticket);
         return Applied.of((long) tickets.size());

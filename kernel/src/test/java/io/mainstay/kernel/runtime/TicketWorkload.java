@@ -1,22 +1,30 @@
 package io.mainstay.kernel.runtime;
 
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.common.backup.CommitGate;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
+import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.SimHost;
 import io.mainstay.kernel.group.SimWorkload;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.rpc.RpcMethod;
 import io.mainstay.kernel.rpc.SimulatedRpcNetwork;
 
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
@@ -33,10 +41,23 @@ final class TicketWorkload implements SimWorkload {
         long remoteReads;
         long leaderTicks;
         long closedReplicas;
+        long cuts;
+        long largeResponses;
     }
 
     private record Write(int group, long ticket, Result<Long> result) {}
 
+    /// Responds with as many bytes as the request says.
+    private static final RpcMethod<Long, byte[]> FILL =
+            new RpcMethod<>(
+                    9_000,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    TicketMachine.NUMBER,
+                    RpcMethod.Codec.ofFields(FieldWriter::bytes, FieldReader::bytes));
+
+    private final CutChecker cuts = new CutChecker();
+    private final Set<Long> executedCalls = new HashSet<>();
+    private final Set<Long> rejectedCalls = new HashSet<>();
     private final Counts counts;
     private final UnaryOperator<RaftGroup> groupWrapper;
     private final SimulatedRpcNetwork network = new SimulatedRpcNetwork();
@@ -51,6 +72,7 @@ final class TicketWorkload implements SimWorkload {
 
     private long nextTicket = 1;
     private boolean healed;
+    private boolean takesCuts;
 
     /// @param groupWrapper plants a bug between the runtime and a replica
     TicketWorkload(Counts counts, UnaryOperator<RaftGroup> groupWrapper) {
@@ -67,7 +89,12 @@ final class TicketWorkload implements SimWorkload {
                                 ReplicatedService.builder(
                                                 MachineId.PROBE,
                                                 _ -> true,
-                                                _ -> new TicketMachine())
+                                                info ->
+                                                        new TicketMachine(
+                                                                (ticket, offset) ->
+                                                                        cuts.onApplied(
+                                                                                info.id(), ticket,
+                                                                                offset)))
                                         .replies(TicketMachine.NUMBER)
                                         .query(TicketMachine.LAST)
                                         .build());
@@ -87,7 +114,13 @@ final class TicketWorkload implements SimWorkload {
     @Override
     public void onNodeStarted(SimHost host) {
         var service = services.get(host);
-        service.start(host.startRuntime(new PeerRpc(network.link(host)), groupWrapper));
+        PeerRpc rpc = new PeerRpc(network.link(host));
+        ServiceRuntime runtime = host.startRuntime(rpc, groupWrapper);
+        service.start(runtime);
+        callLeaders(host, runtime.leaderCalls());
+        if (takesCuts) {
+            takeCuts(host, new ConsistentCut(runtime, rpc, new CommitGate(), host.platform()));
+        }
         watchLifecycles(service);
         host.every(
                 30 * MS,
@@ -97,6 +130,65 @@ final class TicketWorkload implements SimWorkload {
                         pending.merge(host, 2, Integer::sum);
                         write(host, service, group);
                         read(host, service, group);
+                    }
+                });
+    }
+
+    TicketWorkload withCuts() {
+        takesCuts = true;
+        return this;
+    }
+
+    private void takeCuts(SimHost host, ConsistentCut cut) {
+        host.every(
+                (300 + host.random().nextInt(300)) * MS,
+                () -> {
+                    if (!healed) {
+                        var receiver = cuts.beginCut();
+                        var _ =
+                                cut.take(GroupKind.DATA.ids(GROUPS), List.of(host.node()))
+                                        .thenAccept(receiver);
+                    }
+                });
+    }
+
+    private static byte[] filled(long length) {
+        byte[] bytes = new byte[(int) length];
+        new SplittableRandom(length).nextBytes(bytes);
+        return bytes;
+    }
+
+    private void callLeaders(SimHost host, LeaderCalls leaders) {
+        leaders.serve(
+                FILL,
+                (_, length, done) -> {
+                    check(executedCalls.add(length), "a call is executed twice");
+                    done.accept(new Result.Applied<>(filled(length)));
+                });
+        host.every(
+                200 * MS,
+                () -> {
+                    if (!healed) {
+                        callLeader(host, leaders);
+                    }
+                });
+    }
+
+    private void callLeader(SimHost host, LeaderCalls leaders) {
+        boolean isLarge = host.random().nextInt(8) == 0;
+        long length = nextTicket++ + (isLarge ? PeerRpc.MAX_BYTES : 0);
+        pending.merge(host, 1, Integer::sum);
+        leaders.call(
+                1 + host.random().nextInt(GROUPS),
+                FILL,
+                length,
+                result -> {
+                    pending.merge(host, -1, Integer::sum);
+                    if (result instanceof Result.Applied<byte[]>(byte[] bytes)) {
+                        check(Arrays.equals(bytes, filled(length)), "a corrupt response");
+                        counts.largeResponses += isLarge ? 1 : 0;
+                    } else if (result instanceof Result.Rejected) {
+                        rejectedCalls.add(length);
                     }
                 });
     }
@@ -136,6 +228,7 @@ final class TicketWorkload implements SimWorkload {
 
     private void write(SimHost host, ReplicatedService<TicketMachine, Long> service, int group) {
         long ticket = nextTicket++;
+        cuts.onWrite(group, ticket);
         boolean isRemote = service.local(group) == null;
         service.write(
                 group,
@@ -145,6 +238,7 @@ final class TicketWorkload implements SimWorkload {
                     writes.add(new Write(group, ticket, result));
                     if (result instanceof Result.Applied<Long>(Long position)) {
                         acknowledged[group] = Math.max(acknowledged[group], position);
+                        cuts.onAcknowledged(group, ticket);
                         counts.remoteWrites += isRemote ? 1 : 0;
                     }
                 });
@@ -197,6 +291,9 @@ final class TicketWorkload implements SimWorkload {
                     write,
                     position);
         }
+        SimHost.require(
+                Collections.disjoint(executedCalls, rejectedCalls), "a rejected call was executed");
+        counts.cuts += cuts.check();
         return true;
     }
 }

@@ -1,7 +1,9 @@
 package io.mainstay.server.backup;
 
 import io.mainstay.common.backup.BackupFrame;
-import io.mainstay.common.backup.BackupFrameWriter;
+import io.mainstay.common.backup.BackupFrameSink;
+import io.mainstay.kernel.cluster.ClusterDirectory;
+import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.server.config.DataDirectoryValidator;
 
 import java.io.IOException;
@@ -15,6 +17,9 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Copies the files of a data directory into a backup unchanged. Skips the journal, which is copied
@@ -26,6 +31,8 @@ final class BackupFileCopier {
     /// The addresses and keys of a cluster's nodes must not reach another cluster.
     private static final Set<String> EXCLUDED =
             Set.of(
+                    NodeIdentity.FILE,
+                    ClusterDirectory.REMOVED,
                     "journal",
                     "history",
                     "lock",
@@ -35,10 +42,19 @@ final class BackupFileCopier {
                     "joining",
                     BackupRestorer.UNFINISHED_MARKER);
 
+    /// The files of a raft group are in directories such as `snapshots/3` and `index/3`.
+    private static final Pattern GROUP_FILE = Pattern.compile("[^/]+/(\\d{1,5})/.+");
+
+    /// Stands for the files that belong to the node.
+    static final int NO_GROUP = -1;
+
     private final Path directory;
+    private final IntPredicate includes;
     private final Set<String> copied = new HashSet<>();
 
-    BackupFileCopier(Path directory) {
+    /// @param includes selects the files by their raft group, or by [#NO_GROUP]
+    BackupFileCopier(Path directory, IntPredicate includes) {
+        this.includes = includes;
         this.directory = directory;
     }
 
@@ -64,6 +80,7 @@ final class BackupFileCopier {
                     .filter(name -> !EXCLUDED.contains(name.split("/")[0]))
                     .filter(name -> !name.startsWith(DataDirectoryValidator.DISCARDED_PREFIX))
                     .filter(name -> !name.endsWith(".tmp"))
+                    .filter(name -> includes.test(groupOf(name)))
                     .sorted()
                     .toList();
         }
@@ -75,7 +92,7 @@ final class BackupFileCopier {
 
     /// Copies the files that were not copied yet. A file that is deleted meanwhile is no longer
     /// needed, because a newer file has replaced it.
-    void copyNewFiles(BackupFrameWriter to) throws IOException {
+    void copyNewFiles(BackupFrameSink to) throws IOException {
         for (String name : fileNames()) {
             if (copied.add(name)) {
                 copy(name, to);
@@ -83,8 +100,8 @@ final class BackupFileCopier {
         }
     }
 
-    private void copy(String name, BackupFrameWriter to) throws IOException {
-        byte[] encoded = name.getBytes(StandardCharsets.UTF_8);
+    private void copy(String name, BackupFrameSink to) throws IOException {
+
         ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
         try (FileChannel file = FileChannel.open(directory.resolve(name))) {
             long position = 0;
@@ -92,17 +109,28 @@ final class BackupFileCopier {
                 chunk.clear();
                 while (chunk.hasRemaining() && file.read(chunk, position + chunk.position()) > 0) {}
                 chunk.flip();
-                ByteBuffer header =
-                        ByteBuffer.allocate(Short.BYTES + encoded.length + Long.BYTES)
-                                .putShort((short) encoded.length)
-                                .put(encoded)
-                                .putLong(position)
-                                .flip();
-                to.write(BackupFrame.Type.FILE, header, chunk);
+                writeChunk(to, name, position, chunk);
                 position += chunk.limit();
             } while (chunk.limit() == CHUNK_BYTES);
         } catch (NoSuchFileException deleted) {
             return;
         }
+    }
+
+    private static int groupOf(String name) {
+        Matcher file = GROUP_FILE.matcher(name);
+        return file.matches() ? Integer.parseInt(file.group(1)) : NO_GROUP;
+    }
+
+    static void writeChunk(BackupFrameSink to, String name, long position, ByteBuffer chunk)
+            throws IOException {
+        byte[] encoded = name.getBytes(StandardCharsets.UTF_8);
+        ByteBuffer header =
+                ByteBuffer.allocate(Short.BYTES + encoded.length + Long.BYTES)
+                        .putShort((short) encoded.length)
+                        .put(encoded)
+                        .putLong(position)
+                        .flip();
+        to.write(BackupFrame.Type.FILE, header, chunk);
     }
 }

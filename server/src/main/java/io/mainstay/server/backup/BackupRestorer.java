@@ -3,8 +3,10 @@ package io.mainstay.server.backup;
 import io.mainstay.common.Check;
 import io.mainstay.common.backup.BackupFrame;
 import io.mainstay.common.backup.BackupFrameReader;
+import io.mainstay.common.backup.BackupFrameSink;
 import io.mainstay.common.backup.BackupHeader;
 import io.mainstay.kernel.directory.ForceNewCluster;
+import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.RaftGroupsConfig;
 import io.mainstay.kernel.journal.Journal.JournalFailedException;
@@ -48,8 +50,6 @@ public final class BackupRestorer {
     /// `lost+found` of a dedicated file system.
     private static final Set<String> IGNORED_ENTRIES = Set.of("lock", "lost+found");
 
-    private static final String IDENTITY = "identity";
-
     /// Allows only file names that cannot escape the data directory.
     private static final Pattern SAFE_FILE_NAME =
             Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]*(/[A-Za-z0-9_-][A-Za-z0-9._-]*)*");
@@ -58,7 +58,7 @@ public final class BackupRestorer {
 
     private final Platform platform;
     private final Disk disk;
-    private final BackupFrameReader frames;
+    private final Content content;
     private final BackupHeader header;
     private final Set<String> directories = new TreeSet<>(Set.of(""));
     private @Nullable SegmentedJournal journal;
@@ -67,10 +67,10 @@ public final class BackupRestorer {
     private byte[] identity = new byte[0];
     private long unsyncedBytes;
 
-    private BackupRestorer(Platform platform, BackupFrameReader frames, BackupHeader header) {
+    private BackupRestorer(Platform platform, Content content, BackupHeader header) {
         this.platform = platform;
         this.disk = platform.disk();
-        this.frames = frames;
+        this.content = content;
         this.header = header;
     }
 
@@ -109,6 +109,18 @@ public final class BackupRestorer {
             throws IOException {
         BackupFrameReader frames = new BackupFrameReader(backup, name);
         BackupHeader header = readHeader(frames, name);
+        restoreInto(directory, header, frames::transferTo, name);
+        return header;
+    }
+
+    /// Produces the file and record frames of a backup.
+    public interface Content {
+        void writeTo(BackupFrameSink frames) throws IOException;
+    }
+
+    /// Like the other `restoreInto`, for frames that are in no file.
+    public static void restoreInto(
+            Path directory, BackupHeader header, Content content, String name) throws IOException {
         requireUnused(directory);
         Platform platform = RealPlatform.at(directory);
         try (Closeable lock = platform.disk().tryLock("lock")) {
@@ -128,9 +140,8 @@ public final class BackupRestorer {
                                         directory,
                                         free / 1_000_000));
             }
-            new BackupRestorer(platform, frames, header).run();
+            new BackupRestorer(platform, content, header).run();
         }
-        return header;
     }
 
     private static void requireUnused(Path directory) throws IOException {
@@ -191,7 +202,7 @@ public final class BackupRestorer {
         for (String directory : directories) {
             disk.syncDirectory(directory);
         }
-        try (Disk.File identityFile = disk.open(IDENTITY, true)) {
+        try (Disk.File identityFile = disk.open(NodeIdentity.FILE, true)) {
             identityFile.write(ByteBuffer.wrap(identity), 0);
             identityFile.sync();
         }
@@ -214,18 +225,27 @@ public final class BackupRestorer {
     }
 
     private void restoreFrames() throws IOException {
-        for (BackupFrame frame = frames.next();
-                frame.type() != BackupFrame.Type.END;
-                frame = frames.next()) {
-            switch (frame.type()) {
-                case FILE -> writeFileChunk(frame.payload());
-                case RECORD -> appendRecord(frame.payload());
-                case HEAD, END, FAILED ->
-                        throw new IOException("The backup contains a second header");
-            }
-        }
+        content.writeTo(
+                (type, parts) -> {
+                    switch (type) {
+                        case FILE -> writeFileChunk(concatenate(parts));
+                        case RECORD -> appendRecord(concatenate(parts));
+                        case HEAD, END, FAILED ->
+                                throw new IOException("The backup contains a second header");
+                    }
+                });
         journal().flush();
         journal().sync();
+    }
+
+    private static ByteBuffer concatenate(ByteBuffer[] parts) {
+        if (parts.length == 1) {
+            return parts[0].duplicate();
+        }
+        ByteBuffer all =
+                ByteBuffer.allocate(Stream.of(parts).mapToInt(ByteBuffer::remaining).sum());
+        Stream.of(parts).forEach(part -> all.put(part.duplicate()));
+        return all.flip();
     }
 
     private void writeFileChunk(ByteBuffer payload) throws IOException {
@@ -233,7 +253,7 @@ public final class BackupRestorer {
         payload.get(encoded);
         String name = new String(encoded, StandardCharsets.UTF_8);
         long position = payload.getLong();
-        if (name.equals(IDENTITY)) {
+        if (name.equals(NodeIdentity.FILE)) {
             identity = new byte[payload.remaining()];
             payload.get(identity);
             return;

@@ -1,46 +1,58 @@
 package io.mainstay.server.backup;
 
+import io.mainstay.common.NodeServices;
 import io.mainstay.common.backup.BackupFrame;
 import io.mainstay.common.backup.BackupFrameWriter;
 import io.mainstay.common.backup.BackupHeader;
+import io.mainstay.common.backup.CommitGate;
 import io.mainstay.head.base.NodeBackup;
+import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.engine.SnapshotLoadPolicy;
 import io.mainstay.kernel.journal.Journal;
-import io.mainstay.kernel.journal.RecordType;
+import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.kernel.placement.DataGroupsMachine;
+import io.mainstay.kernel.placement.GroupDirectory;
+import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.runtime.ConsistentCut;
+import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.platform.Platform;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// Writes a crash-consistent backup of a running node: the state that a power failure would leave.
+/// Writes a backup of the whole cluster, while clients are served as usual. Thread-safe.
 ///
-/// The files that snapshots need come first, then the journal up to a synced position. The kernel
-/// retains both meanwhile (see [RaftGroups#pinFiles]), and clients are served as usual. One
-/// position cuts the logs of all raft groups, so no acknowledged change is present in one log and
-/// missing from another. A node in a cluster first waits until it has everything that the other
-/// nodes acknowledged.
-public final class NodeBackupWriter implements NodeBackup {
-
+/// ```
+/// pin    each raft group at a source: this node if it is a voter, else the group's leader
+/// cut    all logs at one instant, see ConsistentCut
+/// copy   one source after the other, each log truncated to the cut
+/// ```
+/// The first two steps are retried during elections and moves. Below format level 5 this node must
+/// host all groups, and its journal position is the cut.
+public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeBackupWriter.class);
 
-    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(30);
+    private static final long CUT_TIMEOUT_SECONDS = 10;
+    private static final long MIN_BACKOFF_MS = 200;
 
     private final Path directory;
     private final String node;
@@ -48,20 +60,41 @@ public final class NodeBackupWriter implements NodeBackup {
     private final RaftGroups groups;
     private final Journal journal;
     private final Platform platform;
+    private final PeerRpc rpc;
+    private final ServiceRuntime runtime;
+    private final GroupDirectory groupDirectory;
+    private final DataGroupsMachine dataGroups;
+    private final ConsistentCut cut;
+    private final BackupSourceServer server;
+    private final AtomicBoolean isWriting = new AtomicBoolean();
 
+    /// The sources of the backup in progress.
+    private final List<BackupSource> sources = new CopyOnWriteArrayList<>();
+
+    private volatile boolean closed;
+
+    /// Also serves this node's replicas to the backups of other nodes.
     public NodeBackupWriter(
             Path directory,
             String node,
             String version,
             RaftGroups groups,
             Journal journal,
-            Platform platform) {
+            Platform platform,
+            NodeServices services) {
         this.directory = directory;
         this.node = node;
         this.version = version;
         this.groups = groups;
         this.journal = journal;
         this.platform = platform;
+        this.rpc = services.get(PeerRpc.class);
+        this.runtime = services.get(ServiceRuntime.class);
+        this.groupDirectory = services.get(GroupDirectory.class);
+        this.dataGroups = services.get(DataGroupsMachine.class);
+        this.cut = new ConsistentCut(runtime, rpc, services.get(CommitGate.class), platform);
+        this.server = new BackupSourceServer(rpc, platform, ids -> pinLocally(ids, null));
+        runtime.every(BackupSourceServer.LEASE_TIME.dividedBy(6), this::renewLeases);
     }
 
     @Override
@@ -86,57 +119,138 @@ public final class NodeBackupWriter implements NodeBackup {
     /// Writes one backup and returns when it is complete.
     void write(OutputStream to) throws IOException {
         SnapshotLoadPolicy.requireLoaded(groups);
-        List<RaftGroup> dataReplicas = groups.hosted(GroupKind.DATA);
-        if (!groups.isStandalone()) {
-            if (dataReplicas.isEmpty()) {
-                throw new IOException(
-                        "This node has no data replicas: run the backup on a node that has them ('mainstay cluster status --groups' lists them)");
-            }
-            try {
-                groups.awaitCaughtUp(CATCH_UP_TIMEOUT);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IOException("interrupted", e);
-            }
+        if (!groupDirectory.isShared() && groups.hosted(GroupKind.DATA).isEmpty()) {
+            throw new IOException(
+                    "This node has no data replicas: run the backup on a node that has them ('mainstay cluster status --groups' lists them), or complete the upgrade with 'mainstay cluster finalize'");
         }
-        try (Closeable retention = groups.pinFiles()) {
-            // Replicas cannot change while the files are pinned.
-            if (!groups.hosted(GroupKind.DATA).equals(dataReplicas)) {
-                throw new IOException(
-                        "The data replicas of this node have just changed: retry the backup");
-            }
+        if (isWriting.getAndSet(true)) {
+            throw new IOException("a backup of this node is already in progress");
+        }
+        try {
+            Plan plan = prepareWithRetries();
             BackupFrameWriter frames = new BackupFrameWriter(to);
-            frames.write(BackupFrame.Type.HEAD, header().encode());
+            frames.write(BackupFrame.Type.HEAD, header(plan.isAlone).encode());
             try {
-                writeContent(frames);
+                for (BackupSource source : sources) {
+                    source.writeTo(frames, plan.ends);
+                    source.close();
+                }
+                frames.write(BackupFrame.Type.END);
             } catch (IOException e) {
-                frames.write(
-                        BackupFrame.Type.FAILED,
-                        StandardCharsets.UTF_8.encode(String.valueOf(e.getMessage())));
+                frames.abort(e);
                 throw e;
             }
+            LOG.info("Backup written from the replicas on {} of the nodes", sources.size());
+        } finally {
+            closeSources();
+            isWriting.set(false);
         }
     }
 
-    private void writeContent(BackupFrameWriter frames) throws IOException {
-        BackupFileCopier files = new BackupFileCopier(directory);
-        long end;
-        do {
-            files.copyNewFiles(frames);
-            end = journal.synced();
-            // The journal may refer to a snapshot that was created meanwhile.
-        } while (files.hasNewFiles());
-        try {
-            journal.replay(end, new RecordCopier(frames));
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
+    /// @param isAlone whether this node was the only one, so that a restore keeps its voters
+    private record Plan(Map<Integer, Long> ends, boolean isAlone) {}
+
+    private Plan prepareWithRetries() throws IOException {
+        long deadline = platform.clock().nanoTime() + BackupWaits.TIMEOUT.toNanos();
+        for (long backoffMs = MIN_BACKOFF_MS; ; backoffMs += MIN_BACKOFF_MS) {
+            try {
+                return prepare();
+            } catch (IOException e) {
+                closeSources();
+                if (closed || platform.clock().nanoTime() - deadline >= 0) {
+                    throw e;
+                }
+                LOG.info("Retrying the start of a backup: {}", e.getMessage());
+            }
+            // Backups that several nodes start together end each other's pauses.
+            BackupWaits.sleep(backoffMs + platform.random().nextLong(MIN_BACKOFF_MS));
         }
-        frames.write(BackupFrame.Type.END);
-        LOG.info("Backup written up to journal position {}", end);
     }
 
-    private BackupHeader header() {
-        var journalStats = journal.stats();
+    private boolean isAlone() {
+        return groups.isStandalone() && rpc.transport().others().isEmpty();
+    }
+
+    private Plan prepare() throws IOException {
+        boolean isAlone = isAlone();
+        DataGroups intent = dataGroups.view();
+        NodeIdentity identity = NodeIdentity.read(platform.disk());
+        Set<Integer> all = new TreeSet<>(intent.ids());
+        groups.hosted().stream()
+                .filter(group -> isAlone || !group.info().isData())
+                .forEach(group -> all.add(group.id()));
+        pinSources(all, isAlone ? identity : identity.hosting(intent.initialCount(), all));
+        Map<Integer, Long> ends = Map.of();
+        if (isAlone) {
+            // A fenced group has no leader, but no other replica either.
+            all.removeIf(id -> groups.group(id).status().role() == RaftGroup.Role.FENCED);
+            ends = takeCut(all);
+        } else if (groupDirectory.isShared()) {
+            ends = takeCut(all);
+            BackupWaits.catchUp(List.of(groups.meta()));
+        } else {
+            BackupWaits.catchUp(groups.hosted());
+        }
+        if (isAlone != isAlone()
+                || !dataGroups.view().ids().equals(intent.ids())
+                || !NodeIdentity.read(platform.disk()).equals(identity)) {
+            throw new IOException("The nodes or data groups of the cluster have just changed");
+        }
+        return new Plan(ends, isAlone);
+    }
+
+    private void pinSources(Set<Integer> all, NodeIdentity restored) throws IOException {
+        Set<Integer> local = new TreeSet<>();
+        Map<Integer, Set<Integer>> byLeader = new TreeMap<>();
+        for (int id : all) {
+            RaftGroup replica = groups.find(id);
+            if (!groupDirectory.isShared() || (replica != null && runtime.isServing(replica))) {
+                local.add(id);
+            } else {
+                byLeader.computeIfAbsent(groupDirectory.leader(id), _ -> new TreeSet<>()).add(id);
+            }
+        }
+        if (byLeader.containsKey(-1)) {
+            throw new IOException(
+                    "Cannot back up raft groups %s: they have no leader; see 'mainstay cluster status --groups'"
+                            .formatted(byLeader.get(-1)));
+        }
+        sources.add(pinLocally(local, restored));
+        for (var leader : byLeader.entrySet()) {
+            sources.add(
+                    new RemoteBackupSource(
+                            rpc, leader.getKey(), platform.random().nextLong(), leader.getValue()));
+        }
+    }
+
+    private BackupSource pinLocally(Set<Integer> ids, @Nullable NodeIdentity restored)
+            throws IOException {
+        return new LocalBackupSource(
+                groups, new ReplicaExporter(directory, journal, Set.copyOf(ids), restored));
+    }
+
+    private Map<Integer, Long> takeCut(Set<Integer> ids) throws IOException {
+        var ends = cut.take(ids, groupDirectory.nodes().keySet());
+        return BackupWaits.await(
+                "the leaders of the raft groups",
+                () -> ends.get(CUT_TIMEOUT_SECONDS, TimeUnit.SECONDS));
+    }
+
+    private void renewLeases() {
+        for (BackupSource source : sources) {
+            if (source instanceof RemoteBackupSource remote) {
+                remote.renew();
+            }
+        }
+    }
+
+    private void closeSources() throws IOException {
+        while (!sources.isEmpty()) {
+            sources.removeLast().close();
+        }
+    }
+
+    private BackupHeader header(boolean isAlone) {
         return new BackupHeader(
                 Instant.ofEpochMilli(platform.clock().wallMs())
                         .truncatedTo(ChronoUnit.SECONDS)
@@ -144,40 +258,14 @@ public final class NodeBackupWriter implements NodeBackup {
                 node,
                 version,
                 groups.clusterId(),
-                journalStats.segmentBytes(),
-                (long) journalStats.segments() * journalStats.segmentBytes(),
-                groups.isStandalone());
+                sources.stream().mapToInt(each -> each.size().segmentBytes()).max().orElseThrow(),
+                sources.stream().mapToLong(each -> each.size().bytes()).sum(),
+                isAlone);
     }
 
-    private final class RecordCopier implements Journal.ReplayHandler {
-
-        private final BackupFrameWriter frames;
-
-        RecordCopier(BackupFrameWriter frames) {
-            this.frames = frames;
-        }
-
-        @Override
-        public void onRecord(
-                RecordType type,
-                int group,
-                long baseOffset,
-                long lastOffset,
-                int epoch,
-                long recordEnd,
-                ByteBuffer payload) {
-            try {
-                if (journal.isFull()) {
-                    throw new IOException(
-                            "The disk became full during the backup, which retains old journal segments: free disk space (disk.watermark-bytes) and retry");
-                }
-                frames.write(
-                        BackupFrame.Type.RECORD,
-                        BackupRecordHeader.encode(type, group, baseOffset, lastOffset, epoch),
-                        payload);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
+    @Override
+    public void close() {
+        closed = true;
+        server.close();
     }
 }

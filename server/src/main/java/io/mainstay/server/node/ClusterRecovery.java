@@ -1,62 +1,68 @@
 package io.mainstay.server.node;
 
+import io.mainstay.common.backup.BackupFrameSink;
+import io.mainstay.common.backup.BackupHeader;
 import io.mainstay.kernel.cluster.ClusterDirectory;
 import io.mainstay.kernel.directory.ForceNewCluster;
-import io.mainstay.kernel.directory.ForceNewCluster.GroupSummary;
-import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.directory.NodeIdentity;
+import io.mainstay.kernel.group.log.ReplayDispatcher;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.platform.Platform;
 import io.mainstay.platform.real.RealPlatform;
+import io.mainstay.server.backup.BackupRestorer;
+import io.mainstay.server.backup.ReplicaExporter;
 import io.mainstay.server.config.NodeConfig;
+import io.mainstay.server.node.RecoveryPlan.Survivor;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.time.Instant;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 
-/// Forms a new cluster from one surviving node after the permanent loss of the majority. The node
-/// must be stopped.
+/// Forms a new single-node cluster from stopped nodes, after the permanent loss of a majority.
 public final class ClusterRecovery {
-
     private ClusterRecovery() {}
 
-    /// The state of a surviving node.
-    ///
-    /// @param others the addresses of the other nodes that it knew, by node id
-    /// @param entries the total of all its logs; the survivor with the most entries has the most
-    ///     data
-    /// @param lastEntryTime the time of the latest entry, by its leader's clock
-    /// @param hasDataReplicas whether it has replicas of queues, topics and transactions
-    public record Survivor(
-            Map<Integer, String> others,
-            Map<Integer, String> names,
-            long entries,
-            Instant lastEntryTime,
-            boolean hasDataReplicas) {}
-
-    /// Inspects the data directory without changing it.
+    /// Inspects data directories without changing their content.
     ///
     /// @throws IOException with a user-facing message if there is nothing to recover
-    public static Survivor inspect(NodeConfig config) throws IOException {
-        Platform platform = RealPlatform.at(config.dataDir());
-        if (RaftGroups.hasBootstrapped(platform) == null) {
-            throw new NodeStartException(
-                    "%s is not the data directory of a node (--data)".formatted(config.dataDir()));
+    public static RecoveryPlan inspect(NodeConfig config, List<Path> directories)
+            throws IOException {
+        List<Survivor> survivors = new ArrayList<>();
+        for (Path directory : new LinkedHashSet<>(directories)) {
+            Platform platform = RealPlatform.at(directory);
+            if (!NodeIdentity.exists(platform.disk())) {
+                throw new NodeStartException(
+                        "%s is not the data directory of a node (--data, --from)"
+                                .formatted(directory));
+            }
+
+            try (Closeable lock = lock(directory, platform);
+                    SegmentedJournal journal = openJournal(config, platform)) {
+                var inventory = ForceNewCluster.inspect(platform, journal, config.dataGroups());
+                survivors.add(
+                        new Survivor(
+                                directory,
+                                ClusterDirectory.peerAddresses(platform.disk()),
+                                ClusterDirectory.names(platform.disk()),
+                                inventory,
+                                journal.stats()));
+            }
+            if (!clusterOf(survivors.getLast()).equals(clusterOf(survivors.getFirst()))) {
+                throw new NodeStartException(
+                        "%s and %s belong to different clusters"
+                                .formatted(directories.getFirst(), directory));
+            }
         }
-        Map<Integer, String> others = ClusterDirectory.peerAddresses(platform.disk());
-        try (Closeable lock = lock(config, platform);
-                SegmentedJournal journal = openJournal(config, platform)) {
-            List<GroupSummary> logs = ForceNewCluster.inspect(platform, journal);
-            return new Survivor(
-                    others,
-                    ClusterDirectory.names(platform.disk()),
-                    logs.stream().mapToLong(GroupSummary::end).sum(),
-                    Instant.ofEpochMilli(
-                            logs.stream().mapToLong(GroupSummary::timeMs).max().orElse(0)),
-                    RaftGroups.dataGroups(platform.disk()) > 0);
-        }
+        return new RecoveryPlan(survivors);
+    }
+
+    private static String clusterOf(Survivor survivor) {
+        return survivor.inventory().identity().clusterId();
     }
 
     /// Makes the node the only member of a new cluster, and verifies it with a trial start.
@@ -64,7 +70,7 @@ public final class ClusterRecovery {
     /// @throws IOException with a user-facing message; running it again resumes the recovery
     public static RestoreVerifier.Contents run(NodeConfig config) throws IOException {
         Platform platform = RealPlatform.at(config.dataDir());
-        try (Closeable lock = lock(config, platform);
+        try (Closeable lock = lock(config.dataDir(), platform);
                 SegmentedJournal journal = openJournal(config, platform)) {
             RestoreMarker.write(platform.disk());
             ForceNewCluster.run(platform, journal, config.dataGroups());
@@ -73,12 +79,52 @@ public final class ClusterRecovery {
         return RestoreVerifier.verify(config);
     }
 
-    private static Closeable lock(NodeConfig config, Platform platform) throws IOException {
+    /// Like [#run], but creates the node's data directory from the replicas of all survivors, as if
+    /// they were a backup.
+    public static RestoreVerifier.Contents merge(NodeConfig config, RecoveryPlan plan)
+            throws IOException {
+        int segmentBytes =
+                plan.survivors().stream()
+                        .mapToInt(each -> each.journal().segmentBytes())
+                        .max()
+                        .orElseThrow();
+        BackupHeader header = new BackupHeader("", "", "", "", segmentBytes, segmentBytes, false);
+        BackupRestorer.restoreInto(
+                config.dataDir(), header, frames -> export(config, plan, frames), "The recovery");
+        ClusterDirectory.detachFromCluster(RealPlatform.at(config.dataDir()).disk());
+        return RestoreVerifier.verify(config);
+    }
+
+    private static void export(NodeConfig config, RecoveryPlan plan, BackupFrameSink frames)
+            throws IOException {
+        Survivor first = plan.survivors().getFirst();
+        NodeIdentity identity =
+                first.inventory()
+                        .identity()
+                        .hosting(plan.dataGroups().initialCount(), plan.dataGroups().ids());
+        for (Survivor survivor : plan.survivors()) {
+            Platform platform = RealPlatform.at(survivor.directory());
+            try (Closeable lock = lock(survivor.directory(), platform);
+                    SegmentedJournal journal = openJournal(config, platform)) {
+                journal.replay(new ReplayDispatcher(Map.of()));
+                journal.flush();
+                journal.sync();
+                new ReplicaExporter(
+                                survivor.directory(),
+                                journal,
+                                plan.groupsFrom(survivor),
+                                survivor.equals(first) ? identity : null)
+                        .writeTo(frames);
+            }
+        }
+    }
+
+    private static Closeable lock(Path directory, Platform platform) throws IOException {
         Closeable lock = platform.disk().tryLock("lock");
         if (lock == null) {
             throw new NodeStartException(
                     "A node is running on the data directory %s: stop it first"
-                            .formatted(config.dataDir()));
+                            .formatted(directory));
         }
         return lock;
     }
@@ -86,8 +132,6 @@ public final class ClusterRecovery {
     private static SegmentedJournal openJournal(NodeConfig config, Platform platform)
             throws IOException {
         return SegmentedJournal.open(
-                new JournalConfig(
-                        config.journal().segmentBytes(), config.journal().watermarkBytes()),
-                platform);
+                new JournalConfig(config.journal().segmentBytes(), 0), platform);
     }
 }

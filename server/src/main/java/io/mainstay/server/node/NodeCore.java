@@ -2,6 +2,7 @@ package io.mainstay.server.node;
 
 import io.mainstay.cli.VersionCommand;
 import io.mainstay.common.NodeServices;
+import io.mainstay.common.backup.CommitGate;
 import io.mainstay.common.setting.SettingValues;
 import io.mainstay.kernel.cluster.AdvertisedPeerAddress;
 import io.mainstay.kernel.cluster.ClusterManager;
@@ -291,6 +292,8 @@ public record NodeCore(
                         platform.clock());
         services.register(ServiceRuntime.class, runtime);
         runtime.every(ServiceRuntime.TICK, directory::tick);
+        runtime.useDirectory(directory);
+        services.register(CommitGate.class, new CommitGate());
         for (Domain domain : domains) {
             progress.step("starting " + domain.name());
             parts.add(domain);

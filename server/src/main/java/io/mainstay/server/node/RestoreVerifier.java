@@ -3,17 +3,24 @@ package io.mainstay.server.node;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.common.NodeServices;
 import io.mainstay.kernel.group.engine.SnapshotLoadPolicy;
+import io.mainstay.messaging.api.Messaging;
+import io.mainstay.messaging.api.QueueView;
+import io.mainstay.messaging.api.VhostView;
 import io.mainstay.messaging.service.MessagingTotals;
 import io.mainstay.registry.api.RegistryView;
 import io.mainstay.registry.api.ServiceRegistry;
 import io.mainstay.server.config.NodeConfig;
+import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.namespace.TopicNamespaces;
 import io.mainstay.transactions.api.GlobalTransactionCoordinator;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 
 /// Verifies a restored data directory with a trial start: opens it with the normal startup code,
 /// without any port, and closes it again.
@@ -22,6 +29,7 @@ public final class RestoreVerifier {
     private RestoreVerifier() {}
 
     /// @param cluster the new cluster id
+    /// @param namesByGroup the queues and partitions of each raft group
     public record Contents(
             String cluster,
             int services,
@@ -31,7 +39,8 @@ public final class RestoreVerifier {
             int users,
             int topics,
             long openTransactions,
-            int jobs) {}
+            int jobs,
+            Map<Integer, List<String>> namesByGroup) {}
 
     private static final int MAX_POLLS = 70;
     private static final long POLL_INTERVAL_MS = 100;
@@ -87,7 +96,36 @@ public final class RestoreVerifier {
                     services.get(AccessControl.class).users().size(),
                     services.get(TopicNamespaces.class).topicCount(),
                     transactions.stats().open(),
-                    transactions.jobs().totalCount().join().intValue());
+                    transactions.jobs().totalCount().join().intValue(),
+                    namesByGroup(services));
         }
+    }
+
+    private static Map<Integer, List<String>> namesByGroup(NodeServices services) {
+        Map<Integer, List<String>> names = new TreeMap<>();
+        BiConsumer<Integer, String> add =
+                (group, name) -> names.computeIfAbsent(group, _ -> new ArrayList<>()).add(name);
+        for (VhostView vhost : services.get(Messaging.class).topology().view().vhosts()) {
+            for (QueueView queue : vhost.queues()) {
+                add.accept(
+                        queue.group(),
+                        "queue '%s' in vhost '%s'".formatted(queue.name(), vhost.name()));
+            }
+            for (QueueView queue : vhost.delayQueues()) {
+                add.accept(
+                        queue.group(),
+                        "delayed messages '%s' in vhost '%s'"
+                                .formatted(queue.name(), vhost.name()));
+            }
+        }
+        for (TopicView topic : services.get(TopicNamespaces.class).allTopics()) {
+            for (int index = 0; index < topic.partitions(); index++) {
+                add.accept(
+                        topic.raftGroups().get(index),
+                        "partition %d of topic '%s' in namespace '%s'"
+                                .formatted(index, topic.name(), topic.namespace()));
+            }
+        }
+        return names;
     }
 }

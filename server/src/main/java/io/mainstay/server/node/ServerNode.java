@@ -200,7 +200,9 @@ public final class ServerNode implements StartedNode {
                         VersionCommand.version(),
                         core.groups(),
                         core.journal(),
-                        core.platform());
+                        core.platform(),
+                        services);
+        parts.add(backupWriter);
         ClusterStatusCollector collector =
                 new ClusterStatusCollector(
                         core.cluster(),

@@ -114,7 +114,8 @@ class BrokenGroupTest {
                             "0",
                             core.groups(),
                             core.journal(),
-                            core.platform())
+                            core.platform(),
+                            core.services())
                     .write(
                             OutputStream.nullOutputStream(),
                             failure -> {

@@ -66,7 +66,8 @@ class TokensAfterRestoreTest {
                         "0",
                         core.groups(),
                         core.journal(),
-                        core.platform());
+                        core.platform(),
+                        core.services());
         IOException failure = call(done -> maker.write(bytes, done));
         assertThat(failure).isNull();
         return bytes.toByteArray();

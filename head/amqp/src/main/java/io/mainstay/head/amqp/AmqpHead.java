@@ -1,6 +1,7 @@
 package io.mainstay.head.amqp;
 
 import io.mainstay.common.FencingTokenValidator;
+import io.mainstay.common.backup.CommitGate;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.Endpoint;
 import io.mainstay.head.base.Head;
@@ -44,7 +45,8 @@ public final class AmqpHead implements Head {
                 platform,
                 PublishAlarm.never(),
                 FencingTokenValidator.NONE,
-                HalfMessageStore.NONE);
+                HalfMessageStore.NONE,
+                new CommitGate());
     }
 
     /// Starts the listener and returns once it accepts clients.
@@ -58,7 +60,8 @@ public final class AmqpHead implements Head {
             Platform platform,
             PublishAlarm alarm,
             FencingTokenValidator fences,
-            HalfMessageStore heldMessages)
+            HalfMessageStore heldMessages,
+            CommitGate commits)
             throws PortUnavailableException {
         // No idle timeout: heartbeats and the handshake timeout close idle sockets.
         TcpServer<AmqpConnection> server =
@@ -80,7 +83,8 @@ public final class AmqpHead implements Head {
                         new ClientQuotas(config.maxConnections()),
                         new ConnectionCleanupTracker(),
                         fences,
-                        heldMessages);
+                        heldMessages,
+                        commits);
         AmqpHead head = new AmqpHead(server);
         boolean started = false;
         try {

@@ -3,6 +3,7 @@ package io.mainstay.head.amqp;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.access.api.ClientProtocol;
 import io.mainstay.common.FencingTokenValidator;
+import io.mainstay.common.backup.CommitGate;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.common.setting.SettingValues;
@@ -142,7 +143,8 @@ public final class AmqpHeadFactory implements HeadFactory {
                                 .orElse(FencingTokenValidator.NONE),
                         context.services()
                                 .find(HalfMessageStore.class)
-                                .orElse(HalfMessageStore.NONE));
+                                .orElse(HalfMessageStore.NONE),
+                        context.services().get(CommitGate.class));
         context.services().get(AccessControl.class).onChange(head::closeRevokedNetworkClients);
         return head;
     }

@@ -1,6 +1,7 @@
 package io.mainstay.head.amqp;
 
 import io.mainstay.common.FencingTokenValidator;
+import io.mainstay.common.backup.CommitGate;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.messaging.api.HalfMessageStore;
 import io.mainstay.messaging.api.Messaging;
@@ -24,4 +25,5 @@ record AmqpSharedState(
         ClientQuotas quotas,
         ConnectionCleanupTracker cleanupTracker,
         FencingTokenValidator fences,
-        HalfMessageStore heldMessages) {}
+        HalfMessageStore heldMessages,
+        CommitGate commits) {}

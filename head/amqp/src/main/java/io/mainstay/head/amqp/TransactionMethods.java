@@ -1,6 +1,7 @@
 package io.mainstay.head.amqp;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.backup.CommitGate;
 import io.mainstay.head.amqp.wire.AmqpException;
 import io.mainstay.head.amqp.wire.MethodId;
 import io.mainstay.head.amqp.wire.ReplyCode;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /// Handles the AMQP `tx` class: buffers a channel's publishes and settlements until commit.
 /// Confined to the event loop.
@@ -26,6 +28,7 @@ final class TransactionMethods {
     private final List<BufferedPublish> publishes = new ArrayList<>();
     private final List<BufferedSettlement> settlements = new ArrayList<>();
     private long bytes;
+    private boolean isInGate;
     private volatile boolean selected;
     private @Nullable AmqpPublishHandler publishHandler;
     private @Nullable AmqpAckHandler ackHandler;
@@ -130,19 +133,43 @@ final class TransactionMethods {
             return;
         }
         channel.pause();
-        channel.connection()
-                .session()
-                .commit(
-                        new Transaction(published, settled),
-                        success -> {
-                            committing.forEach(
-                                    buffered ->
-                                            PublishSpans.onCommitCompleted(
-                                                    buffered.content(), success));
-                            release(committing);
-                            channel.resumeWith(
-                                    MethodId.TX_COMMIT, success, this::onCommitCompleted);
-                        });
+        commitWhenAdmitted(
+                new Transaction(published, settled),
+                success -> {
+                    committing.forEach(
+                            buffered ->
+                                    PublishSpans.onCommitCompleted(buffered.content(), success));
+                    release(committing);
+                    channel.resumeWith(MethodId.TX_COMMIT, success, this::onCommitCompleted);
+                });
+    }
+
+    /// Waits while a backup takes its cut, so that the backup has all of the transaction or none.
+    private void commitWhenAdmitted(Transaction transaction, Consumer<Boolean> done) {
+        AmqpOpenConnection connection = channel.connection();
+        CommitGate gate = connection.shared().commits();
+        Runnable retry =
+                () -> connection.runOnEventLoop(() -> commitWhenAdmitted(transaction, done));
+        if (channel.isClosed()) {
+            done.accept(false);
+        } else if (gate.tryEnter(retry)) {
+            isInGate = true;
+            connection
+                    .session()
+                    .commit(
+                            transaction,
+                            success -> {
+                                leaveGate();
+                                done.accept(success);
+                            });
+        }
+    }
+
+    private void leaveGate() {
+        if (isInGate) {
+            isInGate = false;
+            channel.connection().shared().commits().leave();
+        }
     }
 
     private void onCommitCompleted(boolean success) throws AmqpException {
@@ -180,6 +207,8 @@ final class TransactionMethods {
     /// Restores uncommitted settlements to the channel's unacked table and discards buffered
     /// publishes.
     void discard() {
+        // The commit of a closed channel may never get a result.
+        leaveGate();
         for (BufferedSettlement buffered : settlements.reversed()) {
             Check.present(ackHandler, "not wired")
                     .restore(buffered.tag(), buffered.source(), buffered.sequence());

@@ -3,6 +3,7 @@ package io.mainstay.head.amqp;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 
+import io.mainstay.common.backup.CommitGate;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.messaging.api.HalfMessageStore;
 import io.mainstay.messaging.api.Messaging;
@@ -54,7 +55,8 @@ final class AmqpFixture implements AutoCloseable {
                         RealPlatform.at(Path.of("target", "unused")),
                         alarm,
                         (_, lock, token) -> lock.equals("held") && token == 7,
-                        HalfMessageStore.NONE);
+                        HalfMessageStore.NONE,
+                        new CommitGate());
     }
 
     ConnectionFactory factory() {

@@ -4,6 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 
 import io.mainstay.common.FencingTokenValidator;
+import io.mainstay.common.backup.CommitGate;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.messaging.api.HalfMessageStore;
 import io.mainstay.messaging.api.PublishAlarm;
@@ -83,7 +84,8 @@ public final class AmqpFuzz {
                         new ClientQuotas(1),
                         new ConnectionCleanupTracker(),
                         FencingTokenValidator.NONE,
-                        HalfMessageStore.NONE);
+                        HalfMessageStore.NONE,
+                        new CommitGate());
         AmqpConnection connection = new AmqpConnection(shared, false);
         LocalChannel channel = new LocalChannel();
         connection.addHandlers(channel.pipeline());

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// Pins the files of a running node, so that one backup at a time can copy them. While they are
+/// Pins the files of a running node, so that backups can copy them. While they are
 /// pinned, no snapshot starts, so every file that a snapshot refers to remains valid. The journal
 /// deletes no segment either.
 ///
@@ -26,6 +26,9 @@ final class BackupFilePin {
 
     /// Set between two iterations of the apply thread.
     private volatile boolean pinned;
+
+    /// The number of backups. Guarded by this object.
+    private int pins;
 
     BackupFilePin(Journal journal, WorkSignal driverSignal, WorkSignal applySignal) {
         this.journal = journal;
@@ -54,18 +57,27 @@ final class BackupFilePin {
     /// Pins the files until the result is closed. No new snapshot starts after this returns. Do not
     /// call it on a kernel thread.
     ///
-    /// @throws IOException if another backup or a replica change is in progress
-    Closeable pin() throws IOException {
-        acquire("a backup of this node");
-        applySignal.runExclusively(() -> pinned = true);
-        driverSignal.runExclusively(() -> journal.retainSegments(true));
+    /// @throws IOException if a replica change is in progress
+    synchronized Closeable pin() throws IOException {
+        if (pins == 0) {
+            acquire("a backup of this node");
+            applySignal.runExclusively(() -> pinned = true);
+            driverSignal.runExclusively(() -> journal.retainSegments(true));
+        }
+        pins++;
         AtomicBoolean open = new AtomicBoolean(true);
         return () -> {
             if (open.getAndSet(false)) {
-                driverSignal.runExclusively(() -> journal.retainSegments(false));
-                pinned = false;
-                release();
+                unpin();
             }
         };
+    }
+
+    private synchronized void unpin() {
+        if (--pins == 0) {
+            driverSignal.runExclusively(() -> journal.retainSegments(false));
+            pinned = false;
+            release();
+        }
     }
 }

@@ -145,7 +145,7 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
             peers.forwardedProposals().expireUploads();
             resignIfOutdated();
             long peersWait = peers.channel().tick();
-            boolean paused = peers.membership().pausesAppends();
+            boolean paused = peers.membership().pausesAppends() || LogMarker.isPaused(group);
             boolean appended = !paused && appendBatch();
             long expiry = peers.expirations().expire();
             if (appended

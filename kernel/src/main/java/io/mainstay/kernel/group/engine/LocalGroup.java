@@ -96,6 +96,9 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     volatile int leader = -1;
     volatile boolean stopping;
 
+    /// See [LogMarker]. Confined to the driver thread.
+    long appendsPausedUntil;
+
     /// Set if the log has an intact entry in a format that this release cannot apply.
     private volatile @Nullable NewerFormatException newerFormat;
 
@@ -150,6 +153,7 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
         this.log = log;
         this.payloads = payloads;
         this.clock = clock;
+        this.appendsPausedUntil = clock.nanoTime();
         this.time = time;
         this.rules = rules;
         this.outbox = outbox;

@@ -1,0 +1,103 @@
+package io.mainstay.server.backup;
+
+import io.mainstay.common.backup.BackupFrame;
+import io.mainstay.common.backup.BackupFrameSink;
+import io.mainstay.kernel.group.GroupInfo;
+import io.mainstay.kernel.group.RaftGroup;
+import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.group.engine.LogMarker;
+import io.mainstay.kernel.group.engine.SnapshotLoadPolicy;
+import io.mainstay.kernel.journal.Journal;
+import io.mainstay.kernel.journal.JournalStats;
+import io.mainstay.kernel.journal.RecordType;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+
+/// Pinned replicas of this node. Confined to one thread, which it blocks.
+final class LocalBackupSource implements BackupSource {
+    private static final long POLL_MS = 10;
+
+    private final ReplicaExporter exporter;
+    private final List<RaftGroup> replicas = new ArrayList<>();
+    private final Closeable pin;
+
+    /// @throws IOException if the node lacks one of the replicas, or is adding or removing any
+    LocalBackupSource(RaftGroups groups, ReplicaExporter exporter) throws IOException {
+        this.exporter = exporter;
+        SnapshotLoadPolicy.requireLoaded(groups);
+        this.pin = groups.pinFiles();
+        for (int id : exporter.groups()) {
+            RaftGroup replica = groups.find(id);
+            if (replica == null) {
+                pin.close();
+                throw new IOException(
+                        "Raft group %s has just moved".formatted(GroupInfo.of(id).name()));
+            }
+            replicas.add(replica);
+        }
+    }
+
+    @Override
+    public Size size() {
+        JournalStats journal = exporter.journal().stats();
+        return new Size(
+                journal.segmentBytes(),
+                exporter.identity() != null
+                        ? (long) journal.segments() * journal.segmentBytes()
+                        : replicas.stream().mapToLong(each -> each.size().storedBytes()).sum());
+    }
+
+    @Override
+    public void writeTo(BackupFrameSink frames, Map<Integer, Long> ends) throws IOException {
+        for (RaftGroup replica : replicas) {
+            long end = ends.getOrDefault(replica.id(), 0L);
+            awaitTrue(
+                    "the replica of raft group %s to catch up".formatted(replica.name()),
+                    () -> replica.status().appliedOffset() + 1 >= end);
+        }
+        // A sole voter applies some entries before they are synced.
+        Journal journal = exporter.journal();
+        long written = journal.end();
+        awaitTrue(
+                "a sync of the journal", () -> journal.synced() >= written || journal.hasFailed());
+        exporter.writeTo(frames);
+        for (RaftGroup replica : replicas) {
+            Long end = ends.get(replica.id());
+            if (end != null) {
+                truncate(replica, end, frames);
+            }
+        }
+    }
+
+    private static void truncate(RaftGroup replica, long end, BackupFrameSink frames)
+            throws IOException {
+        if (LogMarker.latestSnapshotOffset(replica) > end) {
+            throw new IOException(
+                    "The replica of raft group %s fell behind its leader during the backup, and was replaced by a newer snapshot: retry"
+                            .formatted(replica.name()));
+        }
+        frames.write(
+                BackupFrame.Type.RECORD,
+                BackupRecordHeader.encode(RecordType.TRUNCATE, replica.id(), end, end, 0));
+    }
+
+    private static void awaitTrue(String description, BooleanSupplier condition)
+            throws IOException {
+        for (long waitedMs = 0; !condition.getAsBoolean(); waitedMs += POLL_MS) {
+            if (waitedMs > BackupWaits.TIMEOUT.toMillis()) {
+                throw new IOException("Timed out waiting for " + description);
+            }
+            BackupWaits.sleep(POLL_MS);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        pin.close();
+    }
+}

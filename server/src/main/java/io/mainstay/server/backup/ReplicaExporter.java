@@ -1,0 +1,97 @@
+package io.mainstay.server.backup;
+
+import io.mainstay.common.backup.BackupFrame;
+import io.mainstay.common.backup.BackupFrameSink;
+import io.mainstay.kernel.directory.NodeIdentity;
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.journal.Journal;
+import io.mainstay.kernel.journal.RecordType;
+
+import org.jspecify.annotations.Nullable;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Set;
+
+/// Writes some replicas of a data directory as backup frames: the files that their snapshots need,
+/// then their journal records up to a synced position. The directory must be
+/// [pinned][io.mainstay.kernel.group.RaftGroups#pinFiles], or its node stopped.
+///
+/// @param groups the replicated raft groups to export
+/// @param identity the identity of the restored node, if it takes the place of this directory's
+///     node. It then also gets that node's own files, groups and votes
+public record ReplicaExporter(
+        Path directory, Journal journal, Set<Integer> groups, @Nullable NodeIdentity identity) {
+
+    public void writeTo(BackupFrameSink frames) throws IOException {
+        if (identity != null) {
+            BackupFileCopier.writeChunk(frames, NodeIdentity.FILE, 0, identity.encode());
+        }
+        BackupFileCopier files = new BackupFileCopier(directory, this::includes);
+        long end;
+        do {
+            files.copyNewFiles(frames);
+            end = journal.synced();
+            // The journal may refer to a snapshot that was created meanwhile.
+        } while (files.hasNewFiles());
+        try {
+            journal.replay(end, new RecordCopier(frames));
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    private boolean includes(int group) {
+        return groups.contains(group)
+                || (identity != null
+                        && (!GroupKind.isKnown(group) || GroupKind.of(group).isNodeLocal()));
+    }
+
+    private final class RecordCopier implements Journal.ReplayHandler {
+        private final BackupFrameSink frames;
+
+        RecordCopier(BackupFrameSink frames) {
+            this.frames = frames;
+        }
+
+        @Override
+        public void onRecord(
+                RecordType type,
+                int group,
+                long baseOffset,
+                long lastOffset,
+                int epoch,
+                long recordEnd,
+                ByteBuffer payload) {
+            if (!includes(group) || (type == RecordType.ELECTION_STATE && identity == null)) {
+                return;
+            }
+            try {
+                if (journal.isFull()) {
+                    throw new IOException(
+                            "The disk became full during the backup, which retains old journal segments: free disk space (disk.watermark-bytes) and retry");
+                }
+                frames.write(
+                        BackupFrame.Type.RECORD,
+                        BackupRecordHeader.encode(type, group, baseOffset, lastOffset, epoch),
+                        payload);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public boolean onCorruptRecord(
+                RecordType type,
+                int group,
+                long baseOffset,
+                long lastOffset,
+                int epoch,
+                long recordEnd,
+                ByteBuffer payload) {
+            return !includes(group);
+        }
+    }
+}
