@@ -156,6 +156,8 @@ public final class MainstayBenchCluster implements AutoCloseable {
 
     @Override
     public void close() {
+        // In an orderly stop, the last nodes would wait for successors of their leaders.
+        nodes.forEach(node -> node.process().destroyForcibly());
         nodes.forEach(RegistryTarget::close);
     }
 }
