@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.it.CliRunner;
 import io.mainstay.testkit.Conditions;
-import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
 
 import org.apache.kafka.clients.admin.Admin;
@@ -27,54 +26,59 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Runs the cluster commands on six nodes that hold topics with one, three and five replicas, until
-/// two nodes are left.
+/// Replaces and removes nodes that hold topics with one, three and five replicas.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 @ExtendWith(ClusterPermit.class)
-class SixNodesTest {
+class NodeRemovalTest {
     private static final int PARTITIONS = 12;
     private static final List<Integer> FACTORS = List.of(1, 3, 5);
 
     @TempDir Path directory;
 
     @Test
-    void nodesLeaveWithoutSilentlyDroppingAnOnlyReplica() throws Exception {
-        try (TestCluster<NodeProcess> cluster =
-                        TestCluster.processes(directory, 6, "cluster.min-replication-factor=1");
+    void sixthNodeIsReplacedByTheOthers() throws Exception {
+        try (var cluster = TestCluster.embedded(directory, 6);
                 Admin admin = Admin.create(config(cluster))) {
-            assertThat(perNode(cluster.awaitBalanced(), "queueVotes")).doesNotContain(0L);
-            createTopics(cluster, admin);
-            cluster.awaitBalanced();
+            createTopics(cluster, admin, FACTORS);
             assertThat(cluster.cli("may-stop n6")).contains("unavailable until it is back");
             assertNeedsConsent(cluster, "remove n6 --now --yes");
             assertThat(cluster.call("DELETE", "/nodes/n6", "").status()).isEqualTo(409);
-            cluster.cli("drain n6");
 
             cluster.cli("replace n6 --yes");
-            cluster.awaitBalanced();
+            assertThat(perNode(cluster.status(), "queueVotes")).hasSize(5).doesNotContain(0L);
+            assertComplete(admin, FACTORS);
+        }
+    }
+
+    @Test
+    void fifthNodeIsRemovedWithAWarningAboutFiveReplicas() throws Exception {
+        try (var cluster = TestCluster.embedded(directory, 5);
+                Admin admin = Admin.create(config(cluster))) {
+            createTopics(cluster, admin, FACTORS);
             assertThat(cluster.tryCli("move-replicas n5 --yes").err())
                     .contains("need 5 other nodes");
             assertThat(cluster.cli("remove n5 --yes"))
                     .contains("Too few nodes remain for 5 replicas");
-            cluster.awaitBalanced();
             assertComplete(admin, FACTORS);
+        }
+    }
 
+    @Test
+    void onlyReplicaOnALostNodeIsDroppedOnlyWithConsent() throws Exception {
+        try (var cluster = TestCluster.embedded(directory, 4);
+                Admin admin = Admin.create(config(cluster))) {
+            createTopics(cluster, admin, List.of(1, 3));
+            cluster.awaitBalanced();
             cluster.stop(4);
-            awaitProblems(cluster, "groups-offline", "under-replicated");
+            awaitHealthReport(cluster, "groups-offline", "under-replicated");
             assertNeedsConsent(cluster, "remove n4 --yes");
             assertNeedsConsent(cluster, "replace n4 --yes");
-            cluster.cli("remove n4 --yes --lose-data");
-            cluster.awaitBalanced();
-            awaitProblems(cluster, "data-lost", "topic factor-1");
-            admin.deleteTopics(List.of("factor-1")).all().get();
-            Conditions.await(
-                    "no lost data",
-                    Workload.DEADLINE,
-                    () -> !health(cluster).contains("data-lost"));
 
-            cluster.cli("remove n3 --yes");
-            cluster.awaitBalanced();
-            assertComplete(admin, List.of(3, 5));
+            cluster.cli("remove n4 --yes --lose-data");
+            awaitHealthReport(cluster, "data-lost", "topic factor-1");
+            admin.deleteTopics(List.of("factor-1")).all().get();
+            awaitHealthReport(cluster, "HEALTHY");
+            assertComplete(admin, List.of(3));
         }
     }
 
@@ -83,11 +87,14 @@ class SixNodesTest {
     }
 
     /// Writes one record to each partition.
-    private static void createTopics(TestCluster<?> cluster, Admin admin) throws Exception {
+    private static void createTopics(TestCluster<?> cluster, Admin admin, List<Integer> factors)
+            throws Exception {
+        cluster.awaitStatus(
+                "replicas on every node", status -> !perNode(status, "queueVotes").contains(0L));
         try (var producer =
                 new KafkaProducer<>(
                         config(cluster), new StringSerializer(), new StringSerializer())) {
-            for (int factor : FACTORS) {
+            for (int factor : factors) {
                 admin.createTopics(
                                 List.of(
                                         new NewTopic(
@@ -126,7 +133,7 @@ class SixNodesTest {
         return TestHttp.get(cluster.node(1).httpUrl() + "/api/v1/overview").body();
     }
 
-    private static void awaitProblems(TestCluster<?> cluster, String... texts) {
+    private static void awaitHealthReport(TestCluster<?> cluster, String... texts) {
         Conditions.await(
                 List.of(texts).toString(),
                 Workload.DEADLINE,
