@@ -44,7 +44,7 @@ public final class ScaleBench implements Callable<Integer> {
     private int seconds = 30;
 
     /// The maxima over the nodes. CPU is in seconds per second.
-    private record Result(double storedBytes, double writtenBytes, double netCpu, double idleCpu) {}
+    private record Result(double storedBytes, double netCpu, double idleCpu) {}
 
     @Override
     public Integer call() throws Exception {
@@ -60,20 +60,17 @@ public final class ScaleBench implements Callable<Integer> {
         System.out.println(
                 "The busiest node, and its ratio to the first row. CPU excludes the JIT compiler.");
         System.out.printf(
-                "%5s %19s %19s %23s %10s%n",
-                "nodes", "stored MiB", "journal MiB", "CPU less idle, ms/s", "idle ms/s");
+                "%5s %19s %23s %10s%n", "nodes", "stored MiB", "CPU less idle, ms/s", "idle ms/s");
         Result baseline = null;
         for (int size : sizes) {
             Result result =
                     measure(size, Files.createTempDirectory(workDirectory, size + "-nodes"));
             baseline = baseline == null ? result : baseline;
             System.out.printf(
-                    "%5d %12.1f (%.2f) %12.1f (%.2f) %16.1f (%.2f) %10.1f%n",
+                    "%5d %12.1f (%.2f) %16.1f (%.2f) %10.1f%n",
                     size,
                     result.storedBytes / (1 << 20),
                     result.storedBytes / baseline.storedBytes,
-                    result.writtenBytes / (1 << 20),
-                    result.writtenBytes / baseline.writtenBytes,
                     result.netCpu * 1_000,
                     result.netCpu / baseline.netCpu,
                     result.idleCpu * 1_000);
@@ -89,17 +86,13 @@ public final class ScaleBench implements Callable<Integer> {
                 load.run(rate, seconds);
                 double[] loaded = cpuDuring(cluster, size, () -> load.run(rate, seconds));
                 double[] idle = cpuDuring(cluster, size, () -> TimeUnit.SECONDS.sleep(seconds / 2));
-                Result max = new Result(0, 0, 0, 0);
+                Result max = new Result(0, 0, 0);
                 for (int node = 0; node < size; node++) {
                     max =
                             new Result(
                                     Math.max(
                                             max.storedBytes,
                                             cluster.metric(node, "mainstay_replicas_size_bytes")),
-                                    Math.max(
-                                            max.writtenBytes,
-                                            cluster.metric(
-                                                    node, "mainstay_journal_appended_bytes_total")),
                                     Math.max(max.netCpu, loaded[node] - idle[node]),
                                     Math.max(max.idleCpu, idle[node]));
                 }
