@@ -68,7 +68,9 @@ public final class HeartbeatScaleBench implements Callable<Integer> {
 
                 measure(cluster, load);
                 if (load.expiredLeases() + load.closedConnections() > 0) {
-                    System.out.println("Invalid run: leases expired or streams were closed");
+                    System.out.println(
+                            "Invalid run: %d leases expired and %d streams were closed"
+                                    .formatted(load.expiredLeases(), load.closedConnections()));
                     return 1;
                 }
             }

@@ -112,7 +112,18 @@ final class StreamHeartbeatLoad implements AutoCloseable {
         switch (frame.getFrameCase()) {
             case WELCOME -> welcomes++;
             case RESULT -> onResult(connection, frame.getResult());
-            case LOST -> expiredLeases += frame.getLost().getInstancesCount();
+            case LOST -> {
+                // The node also reports a registration with an unknown outcome that was not
+                // applied.
+                ClientFrame.Builder retried = pending.get(connection);
+                String retriedId =
+                        retried == null ? "" : retried.getRegister().getInstance().getInstanceId();
+                expiredLeases +=
+                        (int)
+                                frame.getLost().getInstancesList().stream()
+                                        .filter(key -> !key.getInstanceId().equals(retriedId))
+                                        .count();
+            }
             case UPDATE, FRAME_NOT_SET -> {}
         }
     }
@@ -121,6 +132,7 @@ final class StreamHeartbeatLoad implements AutoCloseable {
     private void onResult(RegistryStreamConnection connection, Result result) throws IOException {
         if (result.getCode() == Result.Code.DONE) {
             registered++;
+            pending.remove(connection);
             return;
         }
         if (reportedFailures.add(result.getMessage())) {
