@@ -221,6 +221,7 @@ final class VoterReconciler {
         }
         boolean assigned =
                 members.stream()
+                        .filter(each -> mayLead.contains(each.node()))
                         .anyMatch(each -> each.preferredLeaderGroups().contains(group.id()));
         if (groups.timeoutFactor() > 1 && mayLead.contains(groups.nodeId()) && !assigned) {
             // An overloaded node's elections take seconds: an even spread is not worth that.
