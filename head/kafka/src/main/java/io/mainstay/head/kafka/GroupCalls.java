@@ -1,6 +1,5 @@
 package io.mainstay.head.kafka;
 
-import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.ProducerTransactions;
 import io.mainstay.topics.coordinator.ConsumerGroupCoordinator;
 
@@ -88,7 +87,7 @@ record GroupCalls(
                         call.context(),
                         call.request(),
                         call.version(),
-                        topic -> permissions.allows(KafkaAcl.DESCRIBE, KafkaAcl.TOPIC, topic)));
+                        permissions::mayDescribeTopic));
     }
 
     private static void respond(KafkaCall call, CompletableFuture<? extends ApiMessage> result) {

@@ -15,7 +15,9 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
+import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
@@ -70,7 +72,7 @@ record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
                 if (denial == null) {
                     next.accept(
                             withResponseFilter(
-                                    call, message -> removeUnauthorized(requester, message)));
+                                    call, message -> removeUnauthorized(permissions, message)));
                 } else {
                     call.reject(denial);
                 }
@@ -96,13 +98,9 @@ record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
     /// A request with its sender's permissions.
     private record Requester(KafkaPermissions permissions, KafkaCall call) {
 
-        boolean isAllowed(byte operation, byte resource, String name) {
-            return permissions.allows(operation, resource, name);
-        }
-
-        /// Like [#isAllowed], but writes a denial to the audit log.
+        /// Checks the ACLs, and writes a denial to the audit log.
         boolean authorize(byte operation, byte resource, String name) {
-            if (isAllowed(operation, resource, name)) {
+            if (permissions.allows(operation, resource, name)) {
                 return true;
             }
             String type =
@@ -150,14 +148,14 @@ record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
         return null;
     }
 
-    private static @Nullable ApiMessage removeUnauthorized(
-            Requester requester, @Nullable ApiMessage message) {
+    static @Nullable ApiMessage removeUnauthorized(
+            KafkaPermissions permissions, @Nullable ApiMessage message) {
         if (message instanceof ListGroupsResponseData groups) {
             groups.setGroups(
                     groups.groups().stream()
                             .filter(
                                     each ->
-                                            requester.isAllowed(
+                                            permissions.allows(
                                                     KafkaAcl.DESCRIBE,
                                                     KafkaAcl.GROUP,
                                                     each.groupId()))
@@ -170,16 +168,20 @@ record KafkaAclAuthorizer(TopicStore logs, AclStore store) {
                                     each.topics()
                                             .removeIf(
                                                     topic ->
-                                                            !requester.isAllowed(
-                                                                    KafkaAcl.DESCRIBE,
-                                                                    KafkaAcl.TOPIC,
+                                                            !permissions.mayDescribeTopic(
                                                                     topic.name())));
+        } else if (message instanceof ListPartitionReassignmentsResponseData moves) {
+            moves.topics().removeIf(topic -> !permissions.mayDescribeTopic(topic.name()));
+        } else if (message instanceof ElectLeadersResponseData elections) {
+            elections
+                    .replicaElectionResults()
+                    .removeIf(each -> !permissions.mayDescribeTopic(each.topic()));
         } else if (message instanceof ListTransactionsResponseData producers) {
             producers.setTransactionStates(
                     producers.transactionStates().stream()
                             .filter(
                                     each ->
-                                            requester.isAllowed(
+                                            permissions.allows(
                                                     KafkaAcl.DESCRIBE,
                                                     KafkaAcl.TRANSACTIONAL_ID,
                                                     each.transactionalId()))

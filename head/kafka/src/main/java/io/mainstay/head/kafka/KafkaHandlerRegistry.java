@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 
 /// Creates the request handlers of one namespace and maps each API key to one. Register a new
 /// request type here. The handlers get only the services of that [TopicNamespace], so they use the
@@ -192,15 +191,9 @@ final class KafkaHandlerRegistry {
                         namespace.groupOwnership(),
                         namespace.groupQuota(),
                         access);
-        wrap(GROUP_MEMBER_KEYS, guard::wrap);
-        wrap(TopicMetadataBarrier.KEYS, new TopicMetadataBarrier(logs)::wrap);
-    }
-
-    private void wrap(
-            Set<ApiKeys> keys, UnaryOperator<BiConsumer<KafkaCall, KafkaPermissions>> wrapper) {
-        for (ApiKeys key : keys) {
+        for (ApiKeys key : GROUP_MEMBER_KEYS) {
             permissionAwareHandlers.put(
-                    key, wrapper.apply(Check.present(find(key), "No handler for %s", key)));
+                    key, guard.wrap(Check.present(find(key), "No handler for %s", key)));
             handlers.remove(key);
         }
     }

@@ -53,6 +53,10 @@ record KafkaPermissions(Principal user, AclSet acls, String host) {
                 || acls.isAllowed("User:" + user.name(), host, operation, resource, name);
     }
 
+    boolean mayDescribeTopic(String topic) {
+        return allows(KafkaAcl.DESCRIBE, KafkaAcl.TOPIC, topic);
+    }
+
     /// Whether an ACL that names this user, not `User:*`, allows an operation.
     boolean isAllowedByName(byte operation, byte resource, String name) {
         return acls.isAllowedByName("User:" + user.name(), operation, resource, name);

@@ -58,7 +58,8 @@ final class KafkaRequestDispatcher {
     private final ParsedRequestMemory parsedMemory =
             new ParsedRequestMemory(Runtime.getRuntime().maxMemory() / PARSED_HEAP_DIVISOR);
 
-    private record NamespaceHandlers(KafkaHandlerRegistry registry, KafkaAclAuthorizer acls) {}
+    private record NamespaceHandlers(
+            KafkaHandlerRegistry registry, KafkaAclAuthorizer acls, TopicMetadataBarrier barrier) {}
 
     KafkaRequestDispatcher(KafkaConfig config, NodeServices services, Platform platform) {
         this.config = config;
@@ -75,7 +76,8 @@ final class KafkaRequestDispatcher {
                                     versions,
                                     responseMemory,
                                     platform),
-                            new KafkaAclAuthorizer(namespace.store(), namespace.acls()));
+                            new KafkaAclAuthorizer(namespace.store(), namespace.acls()),
+                            new TopicMetadataBarrier(namespace.store()));
                 };
         this.supportedKeys =
                 byNamespace
@@ -129,7 +131,11 @@ final class KafkaRequestDispatcher {
             return;
         }
         try {
-            handlers.acls.authorize(call, user, handler);
+            if (handlers.barrier.delays(call)) {
+                handlers.barrier.await(call, () -> handlers.acls.authorize(call, user, handler));
+            } else {
+                handlers.acls.authorize(call, user, handler);
+            }
         } catch (RuntimeException e) {
             onFailure(call, e);
         }

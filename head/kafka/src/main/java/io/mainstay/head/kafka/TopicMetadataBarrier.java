@@ -9,33 +9,31 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.BiConsumer;
 
 /// Delays a request until this node has every topic change that another node has acknowledged, so
 /// that a client never finds its new topic unknown. Without a quorum of `meta`, the request is
 /// served from the last known topics.
 record TopicMetadataBarrier(TopicStore logs) {
     /// The requests for which clients do not retry an unknown topic.
-    static final Set<ApiKeys> KEYS =
+    private static final Set<ApiKeys> KEYS =
             Set.of(
                     ApiKeys.METADATA,
                     ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
                     ApiKeys.DESCRIBE_CONFIGS,
                     ApiKeys.CREATE_PARTITIONS);
 
-    BiConsumer<KafkaCall, KafkaPermissions> wrap(BiConsumer<KafkaCall, KafkaPermissions> handler) {
-        return (call, permissions) -> {
-            Runnable handle = () -> handler.accept(call, permissions);
-            if (logs.replication().nodes().size() == 1 || isRoutineRefresh(call)) {
-                handle.run();
-            } else {
-                var _ =
-                        logs.awaitCurrentTopics()
-                                .thenRunAsync(
-                                        () -> KafkaRequestDispatcher.run(call, handle),
-                                        call.loop());
-            }
-        };
+    /// Whether the request must [wait][#await].
+    boolean delays(KafkaCall call) {
+        return KEYS.contains(call.context().header.apiKey())
+                && logs.replication().nodes().size() > 1
+                && !isRoutineRefresh(call);
+    }
+
+    /// @param next must also check the ACLs, or a new topic could be served without its ACLs
+    void await(KafkaCall call, Runnable next) {
+        var _ =
+                logs.awaitCurrentTopics()
+                        .thenRunAsync(() -> KafkaRequestDispatcher.run(call, next), call.loop());
     }
 
     /// Producers and consumers must find new leaders even while `meta` has none.
