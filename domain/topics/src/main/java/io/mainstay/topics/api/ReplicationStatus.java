@@ -15,12 +15,18 @@ public interface ReplicationStatus {
     /// Ids of all nodes of the cluster, reachable or not.
     SortedSet<Integer> nodes();
 
+    /// Returns the nodes that may host a new partition.
+    SortedSet<Integer> dataNodes();
+
     /// Whether a node is this one or connected to it.
     boolean isReachable(int node);
 
     /// Returns the ids of the nodes that host a partition, whether or not it has a leader. As in
     /// Kafka, the preferred leader comes first, and a move lists both its sources and its targets.
     List<Integer> replicas(TopicView topic, int partition);
+
+    /// Returns the node that should lead a partition; -1 if the cluster prefers none.
+    int preferredLeader(TopicView topic, int partition);
 
     /// Returns the move of a partition's raft group; `null` if none is in progress.
     @Nullable Reassignment reassignment(TopicView topic, int partition);

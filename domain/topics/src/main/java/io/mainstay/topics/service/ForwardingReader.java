@@ -10,6 +10,7 @@ import io.mainstay.topics.api.TopicStore.ReadRequest;
 import io.mainstay.topics.api.TopicStore.TimedOffset;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.api.TopicsView;
+import io.mainstay.topics.coordinator.TransactionStateStore;
 import io.mainstay.topics.search.TimestampSearch;
 import io.mainstay.topics.service.PartitionRpcs.RecordsRequest;
 import io.mainstay.topics.service.PartitionRpcs.RecordsResponse;
@@ -224,13 +225,13 @@ record ForwardingReader(
 
     private CompletableFuture<Optional<TimedOffset>> search(
             PartitionRaftGroup group, TimeRequest request) {
-        CompletableFuture<Boolean> current = new CompletableFuture<>();
-        group.group().awaitReadable(() -> current.complete(true), _ -> current.complete(false));
-        return current.thenCompose(
-                isCurrent ->
-                        isCurrent
-                                ? searches.apply(group, request.partition()).first(request.timeMs())
-                                : fail("The partition has no leader"));
+        return TransactionStateStore.awaitCaughtUp(group.group())
+                .thenCompose(
+                        isCurrent ->
+                                isCurrent
+                                        ? searches.apply(group, request.partition())
+                                                .first(request.timeMs())
+                                        : fail("The partition has no leader"));
     }
 
     private void onSearch(

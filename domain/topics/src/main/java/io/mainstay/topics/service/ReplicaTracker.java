@@ -1,5 +1,6 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroup.GroupStatus;
 import io.mainstay.kernel.group.RaftGroups;
@@ -147,6 +148,18 @@ final class ReplicaTracker implements ReplicationStatus {
     }
 
     @Override
+    public SortedSet<Integer> dataNodes() {
+        SortedSet<Integer> nodes = new TreeSet<>();
+        if (directory.isShared()) {
+            Map<Integer, Boolean> accepts = placement.get().acceptsReplicas();
+            nodes().stream().filter(node -> accepts.getOrDefault(node, true)).forEach(nodes::add);
+        } else {
+            hosted.hosted(GroupKind.DATA).forEach(group -> nodes.addAll(group.status().voters()));
+        }
+        return nodes;
+    }
+
+    @Override
     public boolean isReachable(int node) {
         return brokers.isReachable(node);
     }
@@ -190,6 +203,12 @@ final class ReplicaTracker implements ReplicationStatus {
         return nodes.stream()
                 .sorted(Comparator.comparing(node -> node != intent.leader()))
                 .toList();
+    }
+
+    @Override
+    public int preferredLeader(TopicView topic, int partition) {
+        DataGroup intent = intentOf(topic, partition);
+        return intent == null ? -1 : intent.leader();
     }
 
     @Override

@@ -58,7 +58,7 @@ record MetadataCalls(
                     call,
                     permissions,
                     logs.topics().all().stream()
-                            .filter(topic -> isVisible(topic.name(), permissions))
+                            .filter(topic -> permissions.mayDescribeTopic(topic.name()))
                             .map(this::describe)
                             .toList());
             return;
@@ -98,15 +98,11 @@ record MetadataCalls(
                                         found.stream().map(CompletableFuture::join).toList()));
     }
 
-    private static boolean isVisible(String topic, KafkaPermissions permissions) {
-        return permissions.allows(KafkaAcl.DESCRIBE, KafkaAcl.TOPIC, topic);
-    }
-
     private MetadataResponseTopic byId(Uuid id, KafkaPermissions permissions) {
         TopicView topic =
                 logs.topics()
                         .topic(new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits()));
-        if (topic != null && isVisible(topic.name(), permissions)) {
+        if (topic != null && permissions.mayDescribeTopic(topic.name())) {
             return describe(topic);
         }
         Errors error = topic == null ? Errors.UNKNOWN_TOPIC_ID : Errors.TOPIC_AUTHORIZATION_FAILED;
@@ -152,7 +148,7 @@ record MetadataCalls(
     }
 
     private MetadataResponseTopic lookUp(String name, KafkaPermissions permissions) {
-        if (!isVisible(name, permissions)) {
+        if (!permissions.mayDescribeTopic(name)) {
             return errorTopic(name, Errors.TOPIC_AUTHORIZATION_FAILED);
         }
         TopicView topic = logs.topics().topic(name);
@@ -232,12 +228,25 @@ record MetadataCalls(
             String name = topic.name();
             if (request.includeTopicAuthorizedOperations()
                     && name != null
-                    && isVisible(name, permissions)) {
+                    && permissions.mayDescribeTopic(name)) {
                 topic.setTopicAuthorizedOperations(permissions.topicOperations(name));
             }
+            hideLeadersWithoutAddress(topic, all.keySet(), call);
             response.topics().add(topic);
         }
         call.respond(response);
+    }
+
+    /// Kafka's `LISTENER_NOT_FOUND` is avoided, because the node may be about to open its listener,
+    /// and not every client retries that error.
+    private void hideLeadersWithoutAddress(
+            MetadataResponseTopic topic, Set<Integer> listed, KafkaCall call) {
+        for (MetadataResponsePartition partition : topic.partitions()) {
+            if (partition.leaderId() >= 0 && !listed.contains(partition.leaderId())) {
+                brokers.onLeaderWithoutAddress(partition.leaderId(), call);
+                partition.setLeaderId(-1).setErrorCode(Errors.LEADER_NOT_AVAILABLE.code());
+            }
+        }
     }
 
     /// Describes topics in name order, one page at a time.
@@ -281,7 +290,7 @@ record MetadataCalls(
         }
         if (names.isEmpty()) {
             logs.topics().all().forEach(topic -> names.add(topic.name()));
-            names.removeIf(name -> !isVisible(name, permissions));
+            names.removeIf(name -> !permissions.mayDescribeTopic(name));
         }
         return cursor == null ? names : names.tailSet(cursor.topicName());
     }
@@ -300,7 +309,7 @@ record MetadataCalls(
                         .setErrorCode(topic.errorCode())
                         .setTopicId(topic.topicId())
                         .setIsInternal(topic.isInternal());
-        if (isVisible(topic.name(), permissions)) {
+        if (permissions.mayDescribeTopic(topic.name())) {
             page.setTopicAuthorizedOperations(permissions.topicOperations(topic.name()));
         }
         for (MetadataResponsePartition partition : topic.partitions().subList(from, to)) {

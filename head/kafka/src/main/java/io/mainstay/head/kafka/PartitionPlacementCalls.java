@@ -35,7 +35,6 @@ import org.jspecify.annotations.Nullable;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /// Handles DescribeLogDirs, ElectLeaders and partition reassignments. The cluster places replicas
@@ -83,37 +82,67 @@ record PartitionPlacementCalls(TopicStore logs, Disk disk) {
                 && request.electionType() != ElectionType.UNCLEAN.value) {
             throw new InvalidRequestException("Unknown election type " + request.electionType());
         }
+        boolean preferred = request.electionType() == ElectionType.PREFERRED.value;
         ElectLeadersResponseData response = new ElectLeadersResponseData();
-        if (request.topicPartitions() != null) {
+        if (request.topicPartitions() == null) {
+            for (TopicView topic : logs.topics().all()) {
+                ReplicaElectionResult result =
+                        electionResults(topic.name(), indexesOf(topic), preferred);
+                result.partitionResult()
+                        .removeIf(each -> each.errorCode() == Errors.ELECTION_NOT_NEEDED.code());
+                if (!result.partitionResult().isEmpty()) {
+                    response.replicaElectionResults().add(result);
+                }
+            }
+        } else {
             for (TopicPartitions topic : request.topicPartitions()) {
-                ReplicaElectionResult topicResult =
-                        new ReplicaElectionResult().setTopic(topic.topic());
-                response.replicaElectionResults().add(topicResult);
-                TopicView view = logs.topics().topic(topic.topic());
-                topic.partitions()
-                        .forEach(
-                                partition ->
-                                        topicResult
-                                                .partitionResult()
-                                                .add(electionResult(view, partition)));
+                response.replicaElectionResults()
+                        .add(electionResults(topic.topic(), topic.partitions(), preferred));
             }
         }
         call.respond(response);
     }
 
-    private PartitionResult electionResult(@Nullable TopicView topic, int partition) {
+    private static List<Integer> indexesOf(TopicView topic) {
+        return IntStream.range(0, topic.partitions()).boxed().toList();
+    }
+
+    private ReplicaElectionResult electionResults(
+            String name, List<Integer> partitions, boolean preferred) {
+        ReplicaElectionResult results = new ReplicaElectionResult().setTopic(name);
+        TopicView topic = logs.topics().topic(name);
+        for (int partition : partitions) {
+            results.partitionResult().add(electionResult(topic, partition, preferred));
+        }
+        return results;
+    }
+
+    private PartitionResult electionResult(
+            @Nullable TopicView topic, int partition, boolean preferred) {
         PartitionResult result = new PartitionResult().setPartitionId(partition);
         if (topic == null || !topic.hasPartition(partition)) {
             return result.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
                     .setErrorMessage("Partition does not exist");
         }
-        return logs.leadership(topic, partition) == null
-                ? result.setErrorCode(Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE.code())
-                        .setErrorMessage(
-                                "Partition has no leader; its replicas elect one automatically once a majority of their nodes is up")
-                : result.setErrorCode(Errors.ELECTION_NOT_NEEDED.code())
-                        .setErrorMessage(
-                                "Partition already has a leader; use 'mainstay cluster rebalance' to move leaders");
+        Errors failure =
+                preferred
+                        ? Errors.PREFERRED_LEADER_NOT_AVAILABLE
+                        : Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE;
+        TopicStore.Leadership leader = logs.leadership(topic, partition);
+        if (leader == null) {
+            return result.setErrorCode(failure.code())
+                    .setErrorMessage(
+                            "Partition has no leader; its replicas elect one automatically once a majority of their nodes is up");
+        }
+        boolean isNeeded = preferred && prefersOtherLeader(topic, partition, leader.node());
+        return result.setErrorCode((isNeeded ? failure : Errors.ELECTION_NOT_NEEDED).code())
+                .setErrorMessage(
+                        "Partition already has a leader; use 'mainstay cluster rebalance' to move leaders");
+    }
+
+    private boolean prefersOtherLeader(TopicView topic, int partition, int node) {
+        int preferred = logs.replication().preferredLeader(topic, partition);
+        return preferred >= 0 && preferred != node;
     }
 
     /// Reports the partitions whose raft groups the cluster is moving.
@@ -123,8 +152,7 @@ record PartitionPlacementCalls(TopicStore logs, Disk disk) {
                 new ListPartitionReassignmentsResponseData();
         if (requested == null) {
             for (TopicView topic : logs.topics().all()) {
-                addReassignments(
-                        topic, IntStream.range(0, topic.partitions()).boxed().toList(), response);
+                addReassignments(topic, indexesOf(topic), response);
             }
         } else {
             for (var each : requested) {
@@ -198,10 +226,13 @@ record PartitionPlacementCalls(TopicStore logs, Disk disk) {
         List<Integer> replicas = logs.replication().replicas(topic, requested.partitionIndex());
         return replicas.size() == requested.replicas().size()
                         && new HashSet<>(replicas).equals(new HashSet<>(requested.replicas()))
+                        && !replicas.isEmpty()
+                        && !prefersOtherLeader(
+                                topic, requested.partitionIndex(), requested.replicas().getFirst())
                 ? result
                 : result.setErrorCode(Errors.INVALID_REPLICA_ASSIGNMENT.code())
                         .setErrorMessage(
-                                "The partition is hosted on nodes %s and moves only with its raft group; use 'mainstay cluster replace' to move a node's replicas to another node"
-                                        .formatted(new TreeSet<>(replicas)));
+                                "The partition is hosted on nodes %s, with the preferred leader first, and moves only with its raft group; use 'mainstay cluster replace' to move a node's replicas to another node"
+                                        .formatted(replicas));
     }
 }

@@ -51,7 +51,7 @@ import java.util.function.Supplier;
 /// Creates and deletes topics, and adds partitions. Requests are validated in Kafka's order.
 ///
 /// A replication factor or assignment is checked against all nodes, including those that are down.
-/// The cluster chooses a partition's nodes, so an assignment is accepted only if all get a replica.
+/// The cluster chooses a partition's nodes, so an assignment is accepted only if it has no choice.
 record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
 
     private static final int FIRST_DELETE_VERSION_WITH_IDS = 6;
@@ -156,10 +156,11 @@ record TopicCalls(KafkaConfig config, TopicStore logs, TopicResolver topics) {
                                 + nodes);
             }
         }
-        if (factor < nodes.size()) {
+        Set<Integer> hosts = factor < nodes.size() ? logs.replication().dataNodes() : nodes;
+        if (factor < hosts.size() || !assignments.stream().allMatch(hosts::containsAll)) {
             throw new InvalidReplicaAssignmentException(
-                    "A replica assignment is not supported: the cluster chooses %d of its %d nodes for each partition; omit it"
-                            .formatted(factor, nodes.size()));
+                    "A replica assignment is not supported: the cluster chooses %d of the nodes %s for each partition; omit it"
+                            .formatted(Math.min(factor, hosts.size()), hosts));
         }
     }
 
