@@ -5,6 +5,8 @@ import static io.mainstay.it.cluster.TestCluster.perNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.rabbitmq.client.ConnectionFactory;
+
 import io.mainstay.it.CliRunner;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.testkit.Conditions;
@@ -13,11 +15,14 @@ import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.TestHttp;
 import io.mainstay.testkit.network.TestHost;
 
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -48,23 +53,24 @@ class UpgradeFromReleaseTest {
     /// Until then three nodes host all data, and a node's replicas move together.
     @Test
     void dataSpreadsOverAllNodesAfterFinalize() throws Exception {
-        try (TestCluster<NodeProcess> cluster =
-                new TestCluster<>(
-                        directory,
-                        3,
-                        (home, settings) ->
-                                NodeProcess.start(
-                                        JavaProcess.sameJava(),
-                                        List.of(NodeProcess.C1_ONLY_FLAG),
-                                        releasedClasspath,
-                                        home,
-                                        settings),
-                        "journal.segment-bytes=16MiB")) {
+        try (TestCluster<NodeProcess> cluster = startReleased(3)) {
             cluster.awaitStatus(
                     "three data nodes",
                     status -> perNode(status, "queueVotes").equals(List.of(8L, 8L, 8L)));
             cluster.growTo(5);
             upgrade(cluster, 1);
+            try (Admin admin =
+                    Admin.create(
+                            Map.of(
+                                    "bootstrap.servers",
+                                    "127.0.0.1:" + cluster.node(1).kafkaPort()))) {
+                NewTopic assigned = new NewTopic("assigned", Map.of(0, List.of(1, 2, 3)));
+                assertThat(
+                                admin.createTopics(List.of(assigned))
+                                        .replicationFactor("assigned")
+                                        .get())
+                        .isEqualTo(3);
+            }
             try (MixedLoad load = new MixedLoad(List.of(cluster.node(1)))) {
                 for (int node = 2; node <= 5; node++) {
                     upgrade(cluster, node);
@@ -88,6 +94,61 @@ class UpgradeFromReleaseTest {
                 load.stopAndVerify();
             }
         }
+    }
+
+    /// The second node of two has only observers, and its leader serves no forwarded requests.
+    @Test
+    void upgradedSecondNodeServesTopicsOfAReleasedLeader() throws Exception {
+        try (TestCluster<NodeProcess> cluster = startReleased(2)) {
+            NodeProcess second = cluster.node(2);
+            String topic = "/api/v1/messaging/topics/orders";
+            String records = topic + "/partitions/0/records";
+            assertThat(TestHttp.call("PUT", cluster.node(1).httpUrl() + topic, "{}").status())
+                    .isEqualTo(200);
+            Conditions.await(
+                    "a read before the upgrade",
+                    Workload.DEADLINE,
+                    () -> TestHttp.get(second.httpUrl() + records).status() == 200);
+
+            assertThat(second.terminate()).isTrue();
+            second.restart(JavaProcess.sameClasspath());
+
+            Conditions.await(
+                    "a read after the upgrade",
+                    Workload.DEADLINE,
+                    () -> TestHttp.get(second.httpUrl() + records).status() == 200);
+            ConnectionFactory factory = new ConnectionFactory();
+            factory.setHost("127.0.0.1");
+            factory.setPort(second.amqpPort());
+            try (var connection = factory.newConnection()) {
+                var channel = connection.createChannel();
+                channel.queueDeclare(
+                        "orders",
+                        true,
+                        false,
+                        false,
+                        Map.of("x-queue-type", "stream", "x-topic", "orders"));
+                channel.confirmSelect();
+                channel.basicPublish(
+                        "", "orders", null, "forwarded".getBytes(StandardCharsets.UTF_8));
+                channel.waitForConfirmsOrDie(Workload.DEADLINE.toMillis());
+            }
+            assertThat(TestHttp.get(second.httpUrl() + records).body()).contains("forwarded");
+        }
+    }
+
+    private TestCluster<NodeProcess> startReleased(int nodes) throws Exception {
+        return new TestCluster<>(
+                directory,
+                nodes,
+                (home, settings) ->
+                        NodeProcess.start(
+                                JavaProcess.sameJava(),
+                                List.of(NodeProcess.C1_ONLY_FLAG),
+                                releasedClasspath,
+                                home,
+                                settings),
+                "journal.segment-bytes=16MiB");
     }
 
     private static void upgrade(TestCluster<NodeProcess> cluster, int node) {

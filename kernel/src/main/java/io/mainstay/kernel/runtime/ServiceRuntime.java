@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
@@ -41,6 +42,7 @@ public final class ServiceRuntime implements AutoCloseable {
     private final Map<Integer, ReplicatedService<?, ?>> services = new ConcurrentHashMap<>();
 
     private final Map<Integer, RaftGroup> hosted = new ConcurrentHashMap<>();
+    private volatile BooleanSupplier isFinalized = () -> true;
 
     /// Creates the runtime and serves the requests of other nodes. Starts no thread.
     ///
@@ -109,6 +111,7 @@ public final class ServiceRuntime implements AutoCloseable {
 
     /// Sends requests to the leaders that the directory knows, without a search.
     public void useDirectory(GroupDirectory directory) {
+        isFinalized = directory::isShared;
         locator.setKnownLeaders(
                 group -> directory.isShared() ? directory.leader(group) : ReplicaLocator.NO_NODE);
     }
@@ -121,8 +124,16 @@ public final class ServiceRuntime implements AutoCloseable {
     /// is still catching up, or is about to be removed.
     public boolean isServing(RaftGroup replica) {
         return !replica.info().isData()
-                || (!replica.isRemoved() && replica.status().voters().contains(transport.self()))
+                || (!replica.isRemoved()
+                        && (replica.status().voters().contains(transport.self())
+                                || servesAsObserver()))
                 || transport.others().isEmpty();
+    }
+
+    /// The second node of two is a permanent observer, and a leader of release 0.2.0 would not serve
+    /// its requests.
+    private boolean servesAsObserver() {
+        return !isFinalized.getAsBoolean() && transport.others().size() == 1;
     }
 
     private void serve(ServiceRequest request, Consumer<ServiceResponse> done) {
