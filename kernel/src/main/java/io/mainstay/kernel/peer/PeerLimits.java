@@ -9,7 +9,7 @@ import java.time.Duration;
 ///     raft engine treats like an unreachable peer
 /// @param callBytes the max size of a call's request or response
 /// @param maxPendingCalls the max pending calls from one node to another, per lane
-/// @param maxConnections the max inbound connections
+/// @param maxExtraConnections the max inbound connections beyond one per member and lane
 /// @param handshakeTimeout the time allowed for sending a hello and receiving the response
 /// @param initialBackoff the delay before a reconnect; it doubles up to `maxBackoff`
 /// @param heartbeatInterval the idle time after which a heartbeat is requested
@@ -21,7 +21,7 @@ record PeerLimits(
         int queueBytes,
         int callBytes,
         int maxPendingCalls,
-        int maxConnections,
+        int maxExtraConnections,
         Duration handshakeTimeout,
         Duration initialBackoff,
         Duration maxBackoff,

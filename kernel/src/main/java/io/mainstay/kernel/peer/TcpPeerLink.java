@@ -173,7 +173,8 @@ public final class TcpPeerLink implements PeerLink, AutoCloseable {
     }
 
     private void accept(Channel channel) {
-        if (incoming.size() >= limits.maxConnections()) {
+        if (incoming.size()
+                >= peers.size() * PeerLane.MEMBER_LANES.size() + limits.maxExtraConnections()) {
             channel.close();
             return;
         }

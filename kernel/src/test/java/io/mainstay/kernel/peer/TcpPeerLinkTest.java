@@ -378,7 +378,7 @@ class TcpPeerLinkTest {
                 listen(2, 0, receiver, new TcpPeerLink(threads, HostResolver.SYSTEM, patient));
         two.connect(Map.of(1, loopback(1)));
         List<RawPeer> kept = new ArrayList<>();
-        for (int i = 0; i < patient.maxConnections(); i++) {
+        for (int i = 0; i < PeerLane.MEMBER_LANES.size() + patient.maxExtraConnections(); i++) {
             RawPeer caller = callTwo(two);
             kept.add(caller);
             caller.send(RawPeer.hello(1, 2).encode());
