@@ -103,7 +103,7 @@ final class NodeHandover {
         }
     }
 
-    /// Stops connecting. An overlap goes on, and keeps the leases while the link reconnects.
+    /// Stops connecting. An overlap continues, and keeps the leases while the link reconnects.
     void cancel() {
         if (candidate != null) {
             candidate.discard();
