@@ -24,12 +24,12 @@ final class GroupRequests {
         this.context = context;
     }
 
-    /// See [io.mainstay.kernel.placement.GroupProvisioner#ensureGroups].
+    /// See [PlacementService#ensureQueueGroups].
     CompletableFuture<Integer> ensureGroups(int requestedFactor) {
         DataGroups intent = context.intent();
         int factor =
                 context.probe.isPlacementEnabled()
-                        ? intent.effectiveFactor(requestedFactor)
+                        ? intent.effectiveQueueFactor(requestedFactor)
                         : DataGroups.DEFAULT_FACTOR;
         if (factor == DataGroups.DEFAULT_FACTOR
                 || isComplete(intent, factor)

@@ -118,7 +118,12 @@ public final class PlacementService implements GroupProvisioner, AutoCloseable {
 
     @Override
     public CompletableFuture<Integer> ensureGroups(int requestedFactor) {
-        int effective = context.intent().effectiveFactor(requestedFactor);
+        return ensureQueueGroups(context.intent().effectiveFactor(requestedFactor));
+    }
+
+    /// Like [#ensureGroups], with the [factor of a queue][DataGroups#effectiveQueueFactor].
+    public CompletableFuture<Integer> ensureQueueGroups(int requestedFactor) {
+        int effective = context.intent().effectiveQueueFactor(requestedFactor);
         CompletableFuture<Integer> factor =
                 requests.ensureGroups(
                         isMinFactorStored ? effective : Math.max(effective, config.minFactor()));

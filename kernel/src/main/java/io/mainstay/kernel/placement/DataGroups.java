@@ -20,7 +20,8 @@ import java.util.function.IntToLongFunction;
 /// @param initialCount the number of groups that the cluster was bootstrapped with. They have the
 ///     lowest ids and the factor 3, and only they hold hash-routed names
 /// @param lastId the highest id ever used; an id is never used twice
-/// @param minFactor the lowest replication factor of a new queue or topic
+/// @param minFactor the lowest replication factor of a new queue or topic; 0 in an upgraded cluster
+///     until the operator sets one
 /// @param requestedFactors the factors for which groups were requested
 /// @param acceptsReplicas the setting `cluster.replicas` of each node that has reported it
 /// @param rebalancing whether the operator has requested a rebalance that is not complete yet
@@ -69,10 +70,16 @@ public record DataGroups(
     }
 
     /// Returns the replication factor for a client's request: rounded up to 1, 3 or 5, and at least
-    /// [#minFactor].
+    /// [#minFactor]. Without a minimum it is at least 3, which release 0.2.0 gave to every topic.
     ///
     /// @param requested 0 or less for the default; more than 5 gives 5
     public int effectiveFactor(int requested) {
+        return effectiveQueueFactor(
+                minFactor == 0 ? Math.max(DEFAULT_FACTOR, requested) : requested);
+    }
+
+    /// Like [#effectiveFactor], for a queue, which could have one replica in release 0.2.0 too.
+    public int effectiveQueueFactor(int requested) {
         int wanted = requested <= 0 ? DEFAULT_FACTOR : requested;
         return Math.min(MAX_FACTOR, Math.max(minFactor, wanted) | 1);
     }

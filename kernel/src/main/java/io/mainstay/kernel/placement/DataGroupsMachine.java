@@ -47,7 +47,7 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
     private final SortedMap<Integer, Boolean> acceptsReplicas = new TreeMap<>();
     private int lastCreated;
     private boolean rebalancing;
-    private int minFactor = DataGroups.DEFAULT_FACTOR;
+    private int minFactor;
 
     /// Null after a change.
     private @Nullable DataGroups applied;

@@ -4,6 +4,7 @@ import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.kernel.cluster.ClusterManager;
+import io.mainstay.kernel.controller.PlacementService;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
@@ -16,7 +17,6 @@ import io.mainstay.kernel.peer.CallKind;
 import io.mainstay.kernel.peer.PeerCalls;
 import io.mainstay.kernel.placement.DataGroup;
 import io.mainstay.kernel.placement.GroupDirectory;
-import io.mainstay.kernel.placement.GroupProvisioner;
 import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.messaging.api.MessageSpanFactory;
@@ -180,7 +180,7 @@ public final class MessagingDomain implements Domain {
                         groups.nodeId(),
                         () -> context.placement().placement().level() >= FormatLevel.V0_3,
                         context.dataGroups()::view,
-                        services.get(GroupProvisioner.class),
+                        services.get(PlacementService.class)::ensureQueueGroups,
                         services.get(GroupDirectory.class)::leader));
         services.register(Messaging.class, messaging);
         context.services().register(MessagingTotals.class, totals);

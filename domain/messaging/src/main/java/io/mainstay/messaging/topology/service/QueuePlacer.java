@@ -47,14 +47,21 @@ public record QueuePlacer(
     }
 
     /// Avoids the groups without a leader. For a client-local queue, avoids all that this node does
-    /// not lead, if it leads any.
+    /// not lead, if it leads any. Client-local queues with one replica share the first such group,
+    /// which makes a transaction over them atomic.
     private List<Integer> avoidedGroups(int factor, boolean isClientLocal) {
         Map<Integer, Integer> leaderByGroup = new TreeMap<>();
         for (DataGroup group : dataGroups.get().withFactor(factor)) {
             leaderByGroup.put(group.id(), leaders.applyAsInt(group.id()));
         }
         boolean staysLocal = isClientLocal && leaderByGroup.containsValue(localNode);
-        leaderByGroup.values().removeIf(leader -> staysLocal ? leader == localNode : leader >= 0);
+        if (staysLocal && factor == 1) {
+            leaderByGroup.values().remove(localNode);
+        } else {
+            leaderByGroup
+                    .values()
+                    .removeIf(leader -> staysLocal ? leader == localNode : leader >= 0);
+        }
         return List.copyOf(leaderByGroup.keySet());
     }
 }

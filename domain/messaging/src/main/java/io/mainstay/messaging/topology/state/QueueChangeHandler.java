@@ -62,7 +62,7 @@ final class QueueChangeHandler {
             return declareInGroup(current.group(), offset, request);
         }
         DataGroups groups = dataGroups.get();
-        int factor = groups.effectiveFactor(command.factor());
+        int factor = groups.effectiveQueueFactor(command.factor());
         Set<Integer> avoided = Set.copyOf(command.avoidedGroups());
         IntToLongFunction load =
                 group -> state.queues.countIn(group) + (avoided.contains(group) ? AVOIDED_LOAD : 0);

@@ -46,7 +46,7 @@ class QueuePlacerTest {
     }
 
     private CompletableFuture<Integer> ensureGroups(int requested) {
-        int factor = dataGroups().effectiveFactor(requested);
+        int factor = dataGroups().effectiveQueueFactor(requested);
         if (dataGroups().withFactor(factor).isEmpty()) {
             addGroups(factor);
         }
@@ -131,6 +131,24 @@ class QueuePlacerTest {
         place("old", one);
         assertThat(topology.queue("old").group()).isEqualTo(GroupKind.SINGLE.id(2));
         assertThat(place("new", one).factor()).isEqualTo(3);
+    }
+
+    @Test
+    void upgradedClusterStillGivesAQueueOneReplica() {
+        minFactor = DataGroups.initial(3).minFactor();
+
+        assertThat(place("one", Map.of("x-copies", 1)).factor()).isEqualTo(1);
+        assertThat(place("default", Map.of()).factor()).isEqualTo(3);
+    }
+
+    @Test
+    void singleReplicaQueuesOfANodeShareAGroupUnlessBalanced() {
+        addGroups(1);
+        addGroups(1);
+
+        assertThat(place(4, Map.of("x-copies", 1))).containsOnly(2);
+        assertThat(place(5, Map.of("x-copies", 1, "x-queue-leader-locator", "balanced")))
+                .containsExactly(1, 3, 4, 5, 6);
     }
 
     @Test
