@@ -20,7 +20,14 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -241,6 +248,30 @@ class TopicsAsStreamsTest {
         try (KafkaConsumer<String, String> consumer = KafkaClientsTest.consumer(node)) {
             TopicPartition partition = new TopicPartition("transfers", 0);
             assertThat(consumer.endOffsets(List.of(partition))).containsEntry(partition, 4L);
+        }
+    }
+
+    @Test
+    void aWaitingConsumerGetsNoRecordAfterItsTopicGetsAnAcl() throws Exception {
+        try (Admin admin = Admin.create(KafkaClientsTest.client(node));
+                KafkaProducer<String, String> producer = KafkaClientsTest.producer(node);
+                Channel channel = stream("payroll", "payroll")) {
+            BlockingQueue<String> events = new LinkedBlockingQueue<>();
+            channel.basicConsume(
+                    "payroll",
+                    false,
+                    (_, delivery) -> events.add(body(delivery)),
+                    _ -> events.add("cancelled"));
+            AclBinding acl =
+                    new AclBinding(
+                            new ResourcePattern(ResourceType.TOPIC, "payroll", PatternType.LITERAL),
+                            new AccessControlEntry(
+                                    "User:*", "*", AclOperation.WRITE, AclPermissionType.ALLOW));
+
+            admin.createAcls(List.of(acl)).all().get();
+            producer.send(new ProducerRecord<>("payroll", "secret")).get();
+
+            assertThat(events.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isEqualTo("cancelled");
         }
     }
 

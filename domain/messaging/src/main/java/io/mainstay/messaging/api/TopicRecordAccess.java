@@ -21,6 +21,10 @@ public interface TopicRecordAccess {
     ///     message
     CompletableFuture<String> ensureTopic(String topic, int replicationFactor);
 
+    /// Returns the topic's id, which a recreated topic does not share; -1 if it does not exist or
+    /// streams may not use it.
+    long topicId(String topic);
+
     /// Returns the number of partitions, or 0 if the topic does not exist.
     int partitionCount(String topic);
 

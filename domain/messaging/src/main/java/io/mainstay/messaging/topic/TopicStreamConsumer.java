@@ -44,8 +44,12 @@ final class TopicStreamConsumer implements QueueConsumer {
 
     private final TreeSet<Long> unacked = new TreeSet<>();
 
+    private long topicId;
     private long fetchOffset;
+
+    /// Negative until the subscription has started.
     private volatile long deliveryOffset = -1;
+
     private boolean reading;
 
     /// The bytes reserved for [#readAhead]; 0 until its first record has had to wait.
@@ -85,6 +89,7 @@ final class TopicStreamConsumer implements QueueConsumer {
     }
 
     private void onTopicOpened(String error) {
+        topicId = topics.topicId(source.topic());
         int partitions = topics.partitionCount(source.topic());
         if (!error.isEmpty()) {
             reject(Reason.ACCESS_REFUSED, error);
@@ -158,7 +163,7 @@ final class TopicStreamConsumer implements QueueConsumer {
     // --- delivering ------------------------------------------------------------------------------
 
     private void deliverAndRead() {
-        if (closed || delivering) {
+        if (closed || delivering || deliveryOffset < 0) {
             return;
         }
         delivering = true;
@@ -242,6 +247,12 @@ final class TopicStreamConsumer implements QueueConsumer {
         }
         if (!result.error().isEmpty()) {
             cancelByServer(result.error());
+            return;
+        }
+        // Checked after the read, because a poll may return records that were written after it
+        // began.
+        if (topics.topicId(source.topic()) != topicId) {
+            cancelByServer("topic '%s' was deleted, or now has ACLs".formatted(source.topicName()));
             return;
         }
         dropped = false;

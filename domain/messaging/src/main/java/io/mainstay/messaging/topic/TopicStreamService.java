@@ -71,6 +71,10 @@ public final class TopicStreamService {
         if (stream == null || access == null) {
             return null;
         }
+        return recentStats(stream, access);
+    }
+
+    static QueueStats recentStats(TopicBackedStream stream, TopicRecordAccess access) {
         List<Offsets> all = new ArrayList<>();
         for (int partition : stream.partitions(access.partitionCount(stream.topic()))) {
             Offsets offsets = access.recentOffsets(stream.topic(), partition);

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -209,19 +208,18 @@ final class TopicStreamSession implements QueueSession {
             return;
         }
         List<Integer> partitions = topic.partitions(records.partitionCount(topic.topic()));
-        Consumer<Optional<List<Offsets>>> respond =
-                found ->
-                        found.map(TopicStreamSession::sumStats)
-                                .ifPresentOrElse(
-                                        done,
-                                        () ->
-                                                onFailure.accept(
-                                                        new Rejected(
-                                                                Reason.INACCESSIBLE,
-                                                                topic.unavailableMessage())));
+        // A declaration must not fail because one partition has no leader, or is still being
+        // created.
         var _ =
                 records.currentOffsets(topic.topic(), partitions)
-                        .thenAccept(found -> runOnEventLoop(() -> respond.accept(found)));
+                        .thenApply(
+                                found ->
+                                        found.map(TopicStreamSession::sumStats)
+                                                .orElseGet(
+                                                        () ->
+                                                                TopicStreamService.recentStats(
+                                                                        topic, records)))
+                        .thenAccept(stats -> runOnEventLoop(() -> done.accept(stats)));
     }
 
     /// Writes to topics first. If that fails, the messages that were to be settled are redelivered,

@@ -28,7 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
-/// Tests the read-ahead of consumers whose reads decompress to far more than they requested.
+/// Tests the start, the cancellation and the read-ahead of consumers whose reads decompress to far more than they requested.
 class TopicStreamConsumerTest {
 
     private static final int RECORDS = 20;
@@ -66,6 +66,31 @@ class TopicStreamConsumerTest {
         assertThat(budget.tryReserve(BUDGET_BYTES)).isTrue();
     }
 
+    @Test
+    void freedCapacityDeliversNothingBeforeTheStartOffsetIsKnown() {
+        CompletableFuture<Void> offsetsKnown = new CompletableFuture<>();
+        Subscriber subscriber = new Subscriber(new StreamOffset.At(18), offsetsKnown);
+
+        subscriber.consumer.onWindowOpened();
+        runTasks();
+        offsetsKnown.complete(null);
+        runTasks();
+        subscriber.ackAll();
+
+        assertThat(subscriber.delivered).containsExactly(18L, 19L);
+    }
+
+    @Test
+    void consumerDoesNotContinueAtItsOffsetInARecreatedTopic() {
+        Subscriber subscriber = new Subscriber();
+
+        subscriber.topicId++;
+        subscriber.ackAll();
+
+        assertThat(subscriber.delivered).hasSize(RECORDS_PER_READ);
+        assertThat(subscriber.consumer.isClosed()).isTrue();
+    }
+
     private void runTasks() {
         while (!tasks.isEmpty()) {
             tasks.remove().run();
@@ -76,9 +101,16 @@ class TopicStreamConsumerTest {
     private final class Subscriber implements DeliveryListener, TopicRecordAccess {
         final List<Long> delivered = new ArrayList<>();
         final TopicStreamConsumer consumer;
+        final CompletableFuture<Void> offsetsKnown;
         int reads;
+        long topicId;
 
         Subscriber() {
+            this(new StreamOffset.First(), CompletableFuture.completedFuture(null));
+        }
+
+        Subscriber(StreamOffset from, CompletableFuture<Void> offsetsKnown) {
+            this.offsetsKnown = offsetsKnown;
             QueueView stream =
                     new QueueView(
                             1,
@@ -98,8 +130,7 @@ class TopicStreamConsumerTest {
                             this,
                             budget,
                             new TopicBackedStream(stream, "t", 0),
-                            new ConsumerSpec(
-                                    "c", false, false, 1, 0, null, new StreamOffset.First()),
+                            new ConsumerSpec("c", false, false, 1, 0, null, from),
                             this,
                             tasks::add);
             consumer.start();
@@ -138,7 +169,12 @@ class TopicStreamConsumerTest {
         @Override
         public CompletableFuture<Optional<List<Offsets>>> currentOffsets(
                 String topic, List<Integer> partitions) {
-            return CompletableFuture.completedFuture(Optional.of(List.of(recentOffsets(topic, 0))));
+            return offsetsKnown.thenApply(_ -> Optional.of(List.of(recentOffsets(topic, 0))));
+        }
+
+        @Override
+        public long topicId(String topic) {
+            return topicId;
         }
 
         @Override
@@ -197,7 +233,7 @@ class TopicStreamConsumerTest {
 
         @Override
         public void onCancelled(QueueConsumer cancelled, String reason) {
-            throw new AssertionError(reason);
+            assertThat(topicId).as(reason).isPositive();
         }
 
         @Override

@@ -179,6 +179,12 @@ public final class TopicStreamAdapter implements TopicRecordAccess, AutoCloseabl
     }
 
     @Override
+    public long topicId(String topic) {
+        TopicView view = open(topic, 0);
+        return view == null ? -1 : view.number();
+    }
+
+    @Override
     public int raftGroupOf(String topic, int partition) {
         TopicView view = topicStore.topics().topic(topic);
         return view != null && view.hasPartition(partition) ? view.raftGroups().get(partition) : -1;
