@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
-import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.MessageProperties;
 
 import io.mainstay.cli.CliJson;
@@ -146,7 +145,25 @@ class AmqpScaleOutTest {
         assertThat(members(queue(4, "lost"))).containsExactly("rabbit@n3");
         String check = "health/checks/quorum-queues-without-elected-leaders/all-vhosts/pattern/";
         assertThat(get(4, check + "lost").status()).isEqualTo(200);
+        Channel streams = connect(4).createChannel();
+        streams.confirmSelect();
+        List<String> topics = List.of("a", "b", "c");
+        for (String topic : topics) {
+            streams.queueDeclare(
+                    topic,
+                    true,
+                    false,
+                    false,
+                    Map.of("x-queue-type", "stream", "x-topic", topic, "x-replicas", 1));
+            publish(streams, topic);
+        }
+        String stranded = "";
+        for (String topic : topics) {
+            stranded = members(queue(4, topic)).contains("rabbit@n3") ? topic : stranded;
+        }
+        assertThat(stranded).isNotEmpty();
         cluster.stop(3);
+        assertThat(streams.queueDeclarePassive(stranded).getQueue()).isEqualTo(stranded);
         Conditions.await(
                 "a failed health check", TIMEOUT, () -> get(4, check + "lost").status() == 503);
         assertThat(get(4, check + "unrelated").status()).isEqualTo(200);
@@ -156,6 +173,33 @@ class AmqpScaleOutTest {
                 () -> cluster.call("DELETE", "/nodes/n3?lose-data=true", "").status() == 200);
         Conditions.await(
                 "the queue's deletion", TIMEOUT, () -> get(4, "queues/%2F/lost").status() == 404);
+    }
+
+    @Test
+    void healthCheckFailsAtALeaderThatLostItsQuorum() throws Exception {
+        cluster = TestCluster.embedded(home, 3);
+        cluster.awaitBalanced();
+        try (Connection connection = connect(3)) {
+            connection
+                    .createChannel()
+                    .queueDeclare(
+                            "idle",
+                            true,
+                            false,
+                            false,
+                            Map.of(
+                                    "x-queue-type",
+                                    "quorum",
+                                    "x-queue-leader-locator",
+                                    "client-local"));
+        }
+        String check = "health/checks/quorum-queues-without-elected-leaders/all-vhosts";
+        assertThat(get(3, check).status()).isEqualTo(200);
+
+        cluster.stop(1);
+        cluster.stop(2);
+
+        Conditions.await("a failed health check", TIMEOUT, () -> get(3, check).status() == 503);
     }
 
     private void startFlows(String prefix, int fromNode, int toNode) throws Exception {
@@ -171,12 +215,7 @@ class AmqpScaleOutTest {
     }
 
     private Connection connect(int node) throws Exception {
-        ConnectionFactory factory = new ConnectionFactory();
-        factory.setHost(cluster.node(node).address());
-        factory.setPort(cluster.node(node).amqpPort());
-        factory.setAutomaticRecoveryEnabled(false);
-        factory.setChannelRpcTimeout((int) TIMEOUT.toMillis());
-        connections.add(factory.newConnection());
+        connections.add(QueueFlow.connect(cluster.node(node)));
         return connections.getLast();
     }
 

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.MessageProperties;
 
 import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.TestNode;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -88,6 +90,15 @@ final class QueueFlow {
         consume(to, name);
     }
 
+    static Connection connect(TestNode node) throws Exception {
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setHost(node.address());
+        factory.setPort(node.amqpPort());
+        factory.setAutomaticRecoveryEnabled(false);
+        factory.setChannelRpcTimeout((int) TIMEOUT.toMillis());
+        return factory.newConnection();
+    }
+
     private Map<String, Object> arguments() {
         return switch (route) {
             case QUORUM -> Map.of("x-queue-type", "quorum", "x-quorum-initial-group-size", 2);
@@ -161,7 +172,16 @@ final class QueueFlow {
 
     /// Waits until a further message, and all before it, have arrived.
     void assertProgress() {
-        int before = sent;
+        awaitMessage(sent);
+    }
+
+    /// Like [#publish], and waits until the messages have arrived.
+    void assertRoundTrip() {
+        publish();
+        awaitMessage(sent - 1);
+    }
+
+    private void awaitMessage(int last) {
         Conditions.await(
                 "the messages of " + name,
                 TIMEOUT,
@@ -170,7 +190,7 @@ final class QueueFlow {
                                 || receivedByQueue.stream()
                                         .allMatch(
                                                 received ->
-                                                        IntStream.rangeClosed(0, before)
+                                                        IntStream.rangeClosed(0, last)
                                                                 .allMatch(received::contains)));
         assertThat(problems).as(name).isEmpty();
     }

@@ -5,8 +5,10 @@ import static io.mainstay.it.cluster.TestCluster.perNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 
+import io.mainstay.cli.CliJson;
 import io.mainstay.it.CliRunner;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.testkit.Conditions;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -149,6 +152,46 @@ class UpgradeFromReleaseTest {
                                 home,
                                 settings),
                 "journal.segment-bytes=16MiB");
+    }
+
+    @Test
+    void queuesWorkAcrossReleasesAndKeepTheirReplicationFactors() throws Exception {
+        try (TestCluster<NodeProcess> cluster = startReleased(3)) {
+            cluster.awaitStatus(
+                    "three data nodes",
+                    status -> perNode(status, "queueVotes").equals(List.of(8L, 8L, 8L)));
+            upgrade(cluster, 1);
+            try (Connection upgraded = QueueFlow.connect(cluster.node(1))) {
+                upgraded.createChannel().queueDeclare("checks", true, false, false, null);
+                try (Connection released = QueueFlow.connect(cluster.node(2))) {
+                    startFlows("to-released", upgraded, released);
+                    startFlows("from-released", released, upgraded);
+                }
+                List<QueueFlow> flows = startFlows("mixed", upgraded, upgraded);
+                upgrade(cluster, 2);
+                upgrade(cluster, 3);
+                cluster.awaitBalanced();
+                cluster.cli("finalize");
+                flows.forEach(QueueFlow::assertRoundTrip);
+
+                QueueFlow single =
+                        new QueueFlow("new", QueueFlow.Route.ONE_REPLICA, upgraded, upgraded);
+                single.assertRoundTrip();
+                String url = cluster.node(1).httpUrl() + "/api/v1/messaging/queues/" + single.name;
+                assertThat(CliJson.list(CliJson.parse(TestHttp.get(url).body()), "members"))
+                        .hasSize(1);
+            }
+        }
+    }
+
+    private static List<QueueFlow> startFlows(String prefix, Connection from, Connection to)
+            throws Exception {
+        List<QueueFlow> flows = new ArrayList<>();
+        for (QueueFlow.Route route : QueueFlow.Route.values()) {
+            flows.add(new QueueFlow(prefix, route, from, to));
+        }
+        flows.forEach(QueueFlow::assertRoundTrip);
+        return flows;
     }
 
     private static void upgrade(TestCluster<NodeProcess> cluster, int node) {

@@ -144,7 +144,14 @@ final class QueueGroupRouter implements QueueGroupAccess, AutoCloseable {
         HostedQueueGroup hostedGroup = hosted.find(group);
         RemoteQueueService remote = remoteQueues;
         return hostedGroup != null && hostedGroup.dispatcher().isLeader()
-                || remote != null && remote.isLeaderReachable(group);
+                || remote != null && remote.isLeaderReachable(group) && !isLeaderless(group);
+    }
+
+    /// Sessions remember a leader that has lost its quorum until they next use it.
+    private boolean isLeaderless(int group) {
+        GroupDirectory directory = nodes.directory();
+        GroupState state = directory == null ? null : directory.group(group);
+        return state != null && state.leader() < 0;
     }
 
     /// See [Messaging#placement].
