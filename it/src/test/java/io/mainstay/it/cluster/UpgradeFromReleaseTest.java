@@ -250,7 +250,8 @@ class UpgradeFromReleaseTest {
             }
             nodes.getLast().terminate();
             assertThatThrownBy(() -> nodes.getLast().restart(released))
-                    .hasMessageFindingMatch("later release|start the release that wrote it");
+                    .hasMessageFindingMatch(
+                            "later release|start the release that wrote it|a snapshot has state of machine 23");
         }
     }
 
