@@ -32,7 +32,7 @@ public final class RegistrySession {
     /// The registrations that the client has requested, by key. Guarded by this.
     private final Map<InstanceKey, InstanceRegistration> desired = new TreeMap<>();
 
-    /// The number of pending registrations by key. They may have no lease yet, so they are not
+    /// The number of pending changes by key. Such an instance may have no lease yet, so it is not
     /// reported as lost. Guarded by this.
     private final Map<InstanceKey, Integer> pending = new HashMap<>();
 
@@ -168,9 +168,15 @@ public final class RegistrySession {
     public void cancel(InstanceKey key, Consumer<ChangeOutcome> done) {
         synchronized (this) {
             desired.remove(key);
+            pending.merge(key, 1, Integer::sum);
         }
         manager.unassign(key, this);
-        manager.cancel(key, done);
+        manager.cancel(
+                key,
+                outcome -> {
+                    removePending(key);
+                    done.accept(outcome);
+                });
     }
 
     /// Sets all instances to OUT_OF_SERVICE. When the connection then closes, they are removed

@@ -3,6 +3,7 @@ package io.mainstay.head.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mainstay.registry.api.InstanceKey;
+import io.mainstay.registry.v1.Cancel;
 import io.mainstay.registry.v1.ClientFrame;
 import io.mainstay.registry.v1.Hello;
 import io.mainstay.registry.v1.Leave;
@@ -32,6 +33,28 @@ class SessionChangesTest {
                 client.next(ServerFrame::hasResult, ServerFrame::getResult);
 
                 assertThat(node.registry.instance(KEY).orElseThrow().zone()).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void anInstanceThatIsCancelledAndRegisteredAtOnceStays() throws Exception {
+        try (GrpcFixture node = new GrpcFixture(directory);
+                var client = new GrpcRegistryTestClient(node.port())) {
+            client.hello("owner");
+            client.register("orders", "a");
+            for (int round = 0; round < 20; round++) {
+                client.send(
+                        ClientFrame.newBuilder()
+                                .setCancel(
+                                        Cancel.newBuilder()
+                                                .setRequestId(100)
+                                                .setService("orders")
+                                                .setInstanceId("a")));
+                client.register("orders", "a");
+                client.next(ServerFrame::hasResult, ServerFrame::getResult);
+
+                assertThat(node.registry.instance(KEY)).isPresent();
             }
         }
     }
