@@ -8,6 +8,7 @@ import com.rabbitmq.client.ConnectionFactory;
 
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
+import io.mainstay.testkit.TestCertificate;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -29,11 +30,20 @@ import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManagerFactory;
 
 /// More HTTP and gRPC clients than fit in a heap of 256 MiB. While they are connected, the node
 /// responds to health checks and accepts AMQP publishes.
@@ -177,5 +187,89 @@ class HttpAndGrpcMemoryTest {
                 URI.create(node.httpUrl()).getPort(),
                 2_000,
                 (start + "\r\n" + start + "a:b\r\n".repeat(6_000)).getBytes(UTF_8));
+    }
+
+    @Test
+    void unreadEurekaResponses() throws Exception {
+        String body =
+                "{\"host\":\"127.0.0.1\",\"port\":%d,\"metadata\":{\"a\":\"%s\"}}"
+                        .formatted(node.dtmPort(), "x".repeat(60_000));
+        try (HttpClient client = HttpClient.newHttpClient()) {
+            for (int i = 0; i < 100; i++) {
+                var response =
+                        client.send(
+                                HttpRequest.newBuilder(
+                                                URI.create(
+                                                        node.httpUrl()
+                                                                + "/api/v1/registry/instances/a/i"
+                                                                + i))
+                                        .PUT(HttpRequest.BodyPublishers.ofString(body))
+                                        .build(),
+                                HttpResponse.BodyHandlers.ofString());
+                assertThat(response.statusCode()).as(response.body()).isIn(200, 201);
+            }
+        }
+        connect(
+                URI.create(node.eurekaUrl()).getPort(),
+                100,
+                "GET /eureka/apps HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(3).getBytes(UTF_8));
+        Conditions.await(
+                "a client is closed",
+                TIMEOUT,
+                () -> node.process().log().contains("bytes of unread output"));
+    }
+
+    @Test
+    void incompleteTlsHandshakes(@TempDir Path home) throws Exception {
+        TestCertificate certificate = TestCertificate.create(home.resolve("tls"), "EC");
+        try (NodeProcess secure =
+                NodeProcess.start(
+                        home.resolve("node"),
+                        "tls.certificate=" + certificate.certificate(),
+                        "tls.key=" + certificate.key())) {
+            for (int port :
+                    List.of(
+                            secure.amqpsPort(),
+                            URI.create(secure.httpUrl()).getPort(),
+                            secure.grpcPort())) {
+                connect(port, 9_000, incompleteClientHello());
+                // The node takes connections in order, so it has seen all when this one works.
+                Conditions.await(
+                        "a handshake succeeds", TIMEOUT, () -> canShakeHands(certificate, port));
+                while (!sockets.isEmpty()) {
+                    sockets.removeLast().close();
+                }
+            }
+
+            assertThat(secure.process().log())
+                    .contains("pending TLS")
+                    .doesNotContain("OutOfMemory", "live heap")
+                    .hasSizeLessThan(4 << 20);
+        }
+    }
+
+    private static boolean canShakeHands(TestCertificate certificate, int port) throws Exception {
+        var trusted = TrustManagerFactory.getInstance("PKIX");
+        trusted.init(
+                KeyStore.getInstance(
+                        certificate.trustStore().toFile(), TestCertificate.PASSWORD.toCharArray()));
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(null, trusted.getTrustManagers(), null);
+        try (var socket = (SSLSocket) tls.getSocketFactory().createSocket("127.0.0.1", port)) {
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
+            return !socket.getSession().getProtocol().equals("NONE");
+        }
+    }
+
+    /// Returns two records with most of a 32 KiB handshake message, and most of a third record.
+    private static byte[] incompleteClientHello() {
+        int recordBytes = 16_000;
+        ByteBuffer bytes = ByteBuffer.allocate(3 * recordBytes);
+        for (int i = 0; i < 3; i++) {
+            bytes.position(i * (5 + recordBytes))
+                    .put(new byte[] {22, 3, 3})
+                    .putShort((short) recordBytes);
+        }
+        return bytes.putInt(5, 1 << 24 | 32 << 10).array();
     }
 }

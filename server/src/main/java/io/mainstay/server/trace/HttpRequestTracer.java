@@ -10,6 +10,7 @@ import io.opentelemetry.context.propagation.TextMapGetter;
 import io.vertx.core.MultiMap;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.http.HttpServerConfig;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.core.spi.VertxMetricsFactory;
 import io.vertx.core.spi.metrics.HttpServerMetrics;
@@ -84,8 +85,7 @@ final class HttpRequestTracer implements VertxMetricsFactory, VertxMetrics {
         }
 
         private static String scheme(HttpRequest request) {
-            String uri = request.absoluteURI();
-            return uri != null && uri.startsWith("https:") ? "https" : "http";
+            return request instanceof HttpServerRequest served && served.isSSL() ? "https" : "http";
         }
 
         /// Strips the query, which may contain sensitive data.

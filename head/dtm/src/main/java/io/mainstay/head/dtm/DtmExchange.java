@@ -68,16 +68,21 @@ interface DtmExchange {
     /// Calls `onRead` on this request's event loop, or responds with an error if the read fails.
     default <T> void whenRead(CompletableFuture<T> read, Consumer<T> onRead) {
         Consumer<Runnable> loop = onLoop(Runnable::run);
+        // The future would swallow an exception of `onRead`, and the call would never end.
         var _ =
-                read.whenCompleteAsync(
-                        (value, failure) -> {
-                            if (failure == null) {
-                                onRead.accept(value);
-                            } else {
-                                respondWithError(
-                                        503, "", GlobalTransactionCoordinator.messageOf(failure));
-                            }
-                        },
-                        loop::accept);
+                read.whenComplete(
+                        (value, failure) ->
+                                loop.accept(
+                                        () -> {
+                                            if (failure == null) {
+                                                onRead.accept(value);
+                                            } else {
+                                                respondWithError(
+                                                        503,
+                                                        "",
+                                                        GlobalTransactionCoordinator.messageOf(
+                                                                failure));
+                                            }
+                                        }));
     }
 }

@@ -3,9 +3,11 @@ package io.mainstay.head.rpc;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
+import io.mainstay.head.base.PendingTlsHandshake;
+import io.mainstay.head.base.UnreadOutputAccount;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.AsciiString;
@@ -16,7 +18,7 @@ import java.net.InetSocketAddress;
 
 /// Applies the [GrpcBudget] to a new connection, and charges its decoder's buffers while a frame is
 /// incomplete. It is the first handler of the pipeline, and confined to the event loop.
-final class GrpcConnectionGuard extends ChannelInboundHandlerAdapter {
+final class GrpcConnectionGuard extends ChannelDuplexHandler {
     /// An incomplete frame of up to 16 KiB, the read that it arrived with, and a header block.
     private static final int DECODER_BYTES = 64 << 10;
 
@@ -26,6 +28,8 @@ final class GrpcConnectionGuard extends ChannelInboundHandlerAdapter {
     private final ChannelHandler negotiation;
     private final Http2FrameScanner scanner = new Http2FrameScanner();
     private @Nullable GrpcConnectionAccount account;
+    private @Nullable UnreadOutputAccount output;
+    private @Nullable PendingTlsHandshake handshake;
     private boolean hasIncompleteInput;
     private boolean isDecoderCharged;
 
@@ -76,17 +80,38 @@ final class GrpcConnectionGuard extends ChannelInboundHandlerAdapter {
         }
         account = opened;
         context.channel().closeFuture().addListener(_ -> onClosed(opened));
+        if (isTls) {
+            handshake =
+                    PendingTlsHandshake.begin(
+                            local.getPort(), context.executor().ticker()::nanoTime, opened::close);
+            if (!context.channel().isOpen()) {
+                endHandshake();
+                return;
+            }
+        }
         GrpcStreamGuard.install(context.pipeline(), http2, opened);
         http2.setDiscardAfterReads(1);
         // The cumulator sees the bytes after decryption.
         http2.setCumulator(
                 (allocator, buffered, received) -> {
+                    endHandshake();
                     scanner.scan(received);
                     hasIncompleteInput = scanner.isIncomplete();
                     return ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(
                             allocator, buffered, received);
                 });
         context.pipeline().addAfter(context.name(), null, negotiation);
+        GrpcOutputMeter meter = new GrpcOutputMeter(budget.output(), context);
+        output = meter.account();
+        context.pipeline().addLast(meter);
+    }
+
+    @Override
+    public void flush(ChannelHandlerContext context) {
+        context.flush();
+        if (output != null) {
+            output.onFlushed();
+        }
     }
 
     @Override
@@ -105,9 +130,17 @@ final class GrpcConnectionGuard extends ChannelInboundHandlerAdapter {
     }
 
     private void onClosed(GrpcConnectionAccount closed) {
+        endHandshake();
         account = null;
         budget.connections().release(closed);
         closed.release(isDecoderCharged ? DECODER_BYTES : 0);
         closed.onClosed();
+    }
+
+    private void endHandshake() {
+        if (handshake != null) {
+            handshake.end();
+            handshake = null;
+        }
     }
 }

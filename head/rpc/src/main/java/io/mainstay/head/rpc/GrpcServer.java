@@ -17,14 +17,11 @@ import io.mainstay.head.base.TlsKeyMaterial;
 import io.mainstay.head.base.TlsSettings;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.FixedRecvByteBufAllocator;
-import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -39,30 +36,8 @@ import javax.net.ssl.SSLException;
 /// Serves a gRPC protocol on one or more ports, with TLS, keepalive and the node's limits on
 /// connections and memory. Handlers run on the connection's event loop and must not block.
 public final class GrpcServer implements Head {
-    private static final Logger LOG = LoggerFactory.getLogger(GrpcServer.class);
-
-    /// The gRPC logger that reports each failed connection with a stack trace. The strong reference
-    /// keeps its filter from being garbage collected.
-    private static final java.util.logging.Logger TRANSPORT_LOG =
-            java.util.logging.Logger.getLogger("io.grpc.netty.NettyServerTransport.connections");
-
-    /// The gRPC logger that reports each HTTP/2 stream error with a stack trace. A client can cause
-    /// thousands a second, by opening more streams than it may.
-    private static final java.util.logging.Logger STREAM_LOG =
-            java.util.logging.Logger.getLogger("io.grpc.netty.NettyServerHandler");
-
     static {
-        STREAM_LOG.setFilter(logRecord -> !(logRecord.getThrown() instanceof Http2Exception));
-        TRANSPORT_LOG.setFilter(
-                logRecord -> {
-                    Throwable cause = logRecord.getThrown();
-                    LOG.info(
-                            "Closed a gRPC connection: {}",
-                            cause instanceof Http2Exception
-                                    ? "the client did not send valid HTTP/2"
-                                    : cause == null ? "" : cause.getClass().getSimpleName());
-                    return false;
-                });
+        GrpcLogFilters.install();
     }
 
     /// Silent connections are pinged at this interval, so that half-open ones get closed.

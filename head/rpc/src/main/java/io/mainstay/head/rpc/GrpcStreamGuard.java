@@ -14,6 +14,7 @@ import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,7 +72,8 @@ final class GrpcStreamGuard extends Http2FrameListenerDecorator {
             throw Http2Exception.streamError(
                     id, Http2Error.PROTOCOL_ERROR, "A request has no trailers");
         }
-        long bytes = BYTES_PER_CALL;
+        // gRPC's iterator leaves out the pseudo-headers.
+        long bytes = BYTES_PER_CALL + length(headers.authority()) + length(headers.path());
         for (Map.Entry<CharSequence, CharSequence> header : headers) {
             bytes += BYTES_PER_HEADER + header.getKey().length() + header.getValue().length();
         }
@@ -116,6 +118,10 @@ final class GrpcStreamGuard extends Http2FrameListenerDecorator {
         } finally {
             copy.release();
         }
+    }
+
+    private static long length(@Nullable CharSequence value) {
+        return value == null ? 0 : value.length();
     }
 
     private static void logRefusal(ChannelHandlerContext context) {

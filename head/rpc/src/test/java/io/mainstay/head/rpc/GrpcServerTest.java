@@ -16,6 +16,12 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.mainstay.head.base.Authenticator;
+import io.mainstay.head.base.UnreadOutputAccount;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.DefaultHttp2HeadersEncoder;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.Socket;
 import java.net.SocketException;
 import java.time.Duration;
@@ -45,7 +52,8 @@ class GrpcServerTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     /// Allows 50 connections, 128 KiB before the login and 256 KiB after it.
-    private final GrpcBudget budget = GrpcBudget.forHeap(2 << 20);
+    private final GrpcBudget budget =
+            GrpcBudget.forHeap(2 << 20, UnreadOutputAccount.Budget.forHeap(2 << 20));
 
     private final Queue<UnaryCall> waiting = new ConcurrentLinkedQueue<>();
     private final Queue<Status.Code> ended = new ConcurrentLinkedQueue<>();
@@ -71,6 +79,13 @@ class GrpcServerTest {
                             builder.addService(
                                     ServerServiceDefinition.builder("t")
                                             .addMethod(unary)
+                                            .addMethod(
+                                                    stream.toBuilder()
+                                                            .setFullMethodName("t/Invalid")
+                                                            .setRequestMarshaller(
+                                                                    new RejectingMarshaller())
+                                                            .build(),
+                                                    this::startStream)
                                             .addMethod(stream, this::startStream)
                                             .build()));
     private int port;
@@ -103,6 +118,7 @@ class GrpcServerTest {
             until(
                     () ->
                             budget.anonymous().usedBytes().get() == 0
+                                    && budget.output().usedBytes().get() == 0
                                     && budget.loggedIn().usedBytes().get() == 0);
         }
     }
@@ -277,15 +293,85 @@ class GrpcServerTest {
         assertThat(ended).containsExactly(Status.Code.OK);
     }
 
+    /// Returns a HEADERS frame that starts a call on stream 1.
+    private static String headers(String path, String... namesAndValues) throws Exception {
+        var headers =
+                new DefaultHttp2Headers()
+                        .method("POST")
+                        .scheme("http")
+                        .path(path)
+                        .add("content-type", "application/grpc")
+                        .add("te", "trailers");
+        for (int i = 0; i < namesAndValues.length; i += 2) {
+            headers.add(namesAndValues[i], namesAndValues[i + 1]);
+        }
+        ByteBuf block = Unpooled.buffer();
+        try (var encoder = new DefaultHttp2HeadersEncoder()) {
+            encoder.encodeHeaders(1, headers, block);
+        }
+        return "%06x010400000001%s".formatted(block.readableBytes(), ByteBufUtil.hexDump(block));
+    }
+
     @Test
-    void streamErrorsAreNotLogged() throws IOException {
+    void theAuthorityCountsAsMetadata() throws Exception {
+        assertThat(isClosed(sendRaw(headers("/t/Stream", ":authority", "x".repeat(15_000)))))
+                .isFalse();
+
+        assertThat(budget.anonymous().usedBytes()).hasValueGreaterThan(10_000);
+    }
+
+    @Test
+    void responsesThatWaitForFlowControlAreBounded() throws Exception {
+        List<Socket> sockets = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            sockets.add(sendRaw(headers("/t/Wait") + "000005000100000001" + "0000000000"));
+            until(() -> !waiting.isEmpty());
+            UnaryCall call = waiting.remove();
+            call.execute(() -> call.respond(new byte[1 << 20]));
+            until(() -> budget.output().usedBytes().get() > budget.output().maxBytes());
+        }
+
+        until(() -> isClosed(sockets.getLast()));
+        assertThat(isClosed(sockets.getFirst())).isFalse();
+        call(connect(), 1, 10);
+        respondToAll();
+        until(() -> ended.contains(Status.Code.OK));
+    }
+
+    @Test
+    void streamErrorsAreNotLogged() throws Exception {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         StreamHandler handler = new StreamHandler(output, new SimpleFormatter());
-        var log = java.util.logging.Logger.getLogger("io.grpc.netty.NettyServerHandler");
+        var log = java.util.logging.Logger.getLogger("io.grpc");
         log.addHandler(handler);
         try {
             // Opens stream 3, and sends data on stream 1, which that has closed.
             assertThat(isClosed(sendRaw("000003010400000003838486" + "00000100000000000100")))
+                    .isFalse();
+            assertThat(isClosed(sendRaw(headers("/t/Stream", "grpc-timeout", "x")))).isFalse();
+            // A message above the size limit.
+            assertThat(
+                            isClosed(
+                                    sendRaw(
+                                            headers("/t/Stream")
+                                                    + "000005000000000001"
+                                                    + "007fffffff")))
+                    .isFalse();
+            // A message that is not valid gzip.
+            assertThat(
+                            isClosed(
+                                    sendRaw(
+                                            headers("/t/Stream", "grpc-encoding", "gzip")
+                                                    + "000007000000000001"
+                                                    + "01000000020000")))
+                    .isFalse();
+            // A message that its marshaller rejects.
+            assertThat(
+                            isClosed(
+                                    sendRaw(
+                                            headers("/t/Invalid")
+                                                    + "000005000000000001"
+                                                    + "0000000000")))
                     .isFalse();
         } finally {
             log.removeHandler(handler);
@@ -293,5 +379,17 @@ class GrpcServerTest {
 
         handler.flush();
         assertThat(output.toString(UTF_8)).isEmpty();
+    }
+
+    private static final class RejectingMarshaller implements MethodDescriptor.Marshaller<byte[]> {
+        @Override
+        public InputStream stream(byte[] value) {
+            return InputStream.nullInputStream();
+        }
+
+        @Override
+        public byte[] parse(InputStream input) {
+            throw Status.INTERNAL.asRuntimeException();
+        }
     }
 }

@@ -221,12 +221,16 @@ public final class TcpServer<C extends TcpConnection> implements AutoCloseable {
             channel.close();
             return;
         }
+        if (tls != null) {
+            TlsHandshakeGuard guard = new TlsHandshakeGuard(channel);
+            if (!channel.isOpen()) {
+                return;
+            }
+            channel.pipeline().addLast(tls.apply(channel.alloc()), guard);
+        }
         C connection = connectionFactory.get();
         open.put(channel, connection);
         channel.closeFuture().addListener(closed -> onClosed(channel));
-        if (tls != null) {
-            channel.pipeline().addLast(tls.apply(channel.alloc()));
-        }
         LoginReadAllocator reads = new LoginReadAllocator();
         channel.config().setRecvByteBufAllocator(reads);
         if (connection.isAuthenticated()) {

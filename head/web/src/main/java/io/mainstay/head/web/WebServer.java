@@ -1,11 +1,14 @@
 package io.mainstay.head.web;
 
 import io.mainstay.head.base.ConnectionLimiter;
+import io.mainstay.head.base.PendingTlsHandshake;
 import io.mainstay.head.base.PortUnavailableException;
 import io.mainstay.head.base.TlsKeyFiles;
 import io.mainstay.head.base.TlsKeyMaterial;
 import io.mainstay.head.base.TlsKeyMaterial.InvalidFileException;
 import io.mainstay.head.web.WebServerConfig.WebLimits;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.MaxMessagesRecvByteBufAllocator;
@@ -13,18 +16,17 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslProvider;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.net.PemKeyCertOptions;
-import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.net.impl.ConnectionBase;
 
 import org.jspecify.annotations.Nullable;
@@ -35,12 +37,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLServerSocketFactory;
 
 /// An HTTP/1.1 listener that spreads its connections over the given event loops. A connection stays
 /// on one loop for its lifetime.
@@ -80,7 +83,7 @@ public final class WebServer implements AutoCloseable {
             Vertx vertx, int loops, WebServerConfig config, Handler<HttpServerRequest> handler)
             throws PortUnavailableException {
         Handler<HttpServerRequest> safeHandler = request -> handleSafely(request, handler);
-        SslContext optionalTls = optionalTls(config);
+        SslContext tls = sslContext(config);
         // Loops share a listener by its port number, so only a single loop can let the operating
         // system pick the port.
         boolean pickFreePort = config.port() == 0 && loops > 1;
@@ -94,8 +97,8 @@ public final class WebServer implements AutoCloseable {
                                         () ->
                                                 new Listener(
                                                         options,
-                                                        optionalTls,
-                                                        config.limits().headerTimeout(),
+                                                        tls,
+                                                        config,
                                                         safeHandler,
                                                         boundPort),
                                         new DeploymentOptions().setInstances(loops))
@@ -159,56 +162,24 @@ public final class WebServer implements AutoCloseable {
         }
     }
 
-    private static HttpServerOptions options(WebServerConfig config, int port)
-            throws PortUnavailableException {
+    private static HttpServerOptions options(WebServerConfig config, int port) {
         WebLimits limits = config.limits();
-        HttpServerOptions options =
-                new HttpServerOptions()
-                        .setHost(config.host())
-                        .setPort(port)
-                        .setTcpNoDelay(true)
-                        .setReuseAddress(true)
-                        .setAcceptBacklog(4096)
-                        .setIdleTimeoutUnit(TimeUnit.MILLISECONDS)
-                        .setIdleTimeout((int) limits.idleTimeout().toMillis())
-                        .setMaxInitialLineLength(limits.requestLineBytes())
-                        .setMaxHeaderSize(limits.headerBytes())
-                        .setHandle100ContinueAutomatically(true)
-                        // No head uses WebSockets, and each of these options would add a handler to
-                        // every request.
-                        .setPerMessageWebSocketCompressionSupported(false)
-                        .setPerFrameWebSocketCompressionSupported(false)
-                        .setHttp2ClearTextEnabled(false);
-        TlsKeyFiles files = keyFiles(config);
-        if (files != null && !config.tlsOptional()) {
-            try {
-                enableTls(options.setUseAlpn(false), files, config.clientCa());
-            } catch (InvalidFileException unusable) {
-                throw unavailable(config, unusable);
-            }
-        }
-        return options;
-    }
-
-    /// Makes a Vert.x server require TLS.
-    ///
-    /// @param clientCa PEM file with the CAs of client certificates, or `null` to request none
-    private static void enableTls(
-            HttpServerOptions options, TlsKeyFiles files, @Nullable Path clientCa)
-            throws InvalidFileException {
-        options.setSsl(true).setKeyCertOptions(keyCertOptions(files));
-        if (clientCa != null) {
-            options.setTrustOptions(new PemTrustOptions().addCertPath(clientCa.toString()))
-                    .setClientAuth(io.vertx.core.http.ClientAuth.REQUEST);
-        }
-    }
-
-    /// Returns a certificate and its key in a form that Vert.x reads, whatever the key's format.
-    private static PemKeyCertOptions keyCertOptions(TlsKeyFiles files) throws InvalidFileException {
-        return new PemKeyCertOptions()
-                .setCertPath(files.certificate().toString())
-                .setKeyValue(
-                        Buffer.buffer(TlsKeyMaterial.read("certificate", "key", files).keyAsPem()));
+        return new HttpServerOptions()
+                .setHost(config.host())
+                .setPort(port)
+                .setTcpNoDelay(true)
+                .setReuseAddress(true)
+                .setAcceptBacklog(4096)
+                .setIdleTimeoutUnit(TimeUnit.MILLISECONDS)
+                .setIdleTimeout((int) limits.idleTimeout().toMillis())
+                .setMaxInitialLineLength(limits.requestLineBytes())
+                .setMaxHeaderSize(limits.headerBytes())
+                .setHandle100ContinueAutomatically(true)
+                // No head uses WebSockets, and each of these options would add a handler to
+                // every request.
+                .setPerMessageWebSocketCompressionSupported(false)
+                .setPerFrameWebSocketCompressionSupported(false)
+                .setHttp2ClearTextEnabled(false);
     }
 
     private static @Nullable TlsKeyFiles keyFiles(WebServerConfig config) {
@@ -217,22 +188,27 @@ public final class WebServer implements AutoCloseable {
                 : new TlsKeyFiles(config.certificate(), config.key());
     }
 
-    /// Returns the TLS context of a port that also accepts plaintext, which Vert.x does not offer.
-    private static @Nullable SslContext optionalTls(WebServerConfig config)
+    /// Vert.x's own TLS cannot also accept plaintext, and hides a connection from the limits until its
+    /// handshake is done.
+    private static @Nullable SslContext sslContext(WebServerConfig config)
             throws PortUnavailableException {
         TlsKeyFiles files = keyFiles(config);
-        if (files == null || !config.tlsOptional()) {
+        if (files == null) {
             return null;
         }
         try {
             TlsKeyMaterial keys = TlsKeyMaterial.read("certificate", "key", files);
-            SslContextBuilder builder = SslContextBuilder.forServer(keys.key(), keys.chain());
+            var defaults = (SSLServerSocketFactory) SSLServerSocketFactory.getDefault();
+            SslContextBuilder builder =
+                    SslContextBuilder.forServer(keys.key(), keys.chain())
+                            .sslProvider(SslProvider.JDK)
+                            .ciphers(List.of(defaults.getDefaultCipherSuites()));
             Path clientCa = config.clientCa();
             if (clientCa != null) {
                 builder.trustManager(clientCa.toFile()).clientAuth(ClientAuth.OPTIONAL);
             }
             return builder.build();
-        } catch (InvalidFileException | SSLException unusable) {
+        } catch (InvalidFileException | SSLException | IllegalArgumentException unusable) {
             throw unavailable(config, unusable);
         }
     }
@@ -286,20 +262,20 @@ public final class WebServer implements AutoCloseable {
     /// The part of the listener that runs on one event loop.
     private static final class Listener extends AbstractVerticle {
         private final HttpServerOptions options;
-        private final @Nullable SslContext optionalTls;
-        private final Duration headerTimeout;
+        private final @Nullable SslContext tls;
+        private final WebServerConfig config;
         private final Handler<HttpServerRequest> handler;
         private final AtomicInteger boundPort;
 
         Listener(
                 HttpServerOptions options,
-                @Nullable SslContext optionalTls,
-                Duration headerTimeout,
+                @Nullable SslContext tls,
+                WebServerConfig config,
                 Handler<HttpServerRequest> handler,
                 AtomicInteger boundPort) {
             this.options = options;
-            this.optionalTls = optionalTls;
-            this.headerTimeout = headerTimeout;
+            this.tls = tls;
+            this.config = config;
             this.handler = handler;
             this.boundPort = boundPort;
         }
@@ -310,7 +286,8 @@ public final class WebServer implements AutoCloseable {
                     vertx.createHttpServer(options)
                             .connectionHandler(this::onConnected)
                             .invalidRequestHandler(WebServer::onInvalidRequest)
-                            .requestHandler(handler);
+                            .requestHandler(
+                                    request -> UnreadResponseGuard.whenWritable(request, handler));
             server.listen()
                     .onSuccess(listening -> boundPort.set(listening.actualPort()))
                     .<Void>mapEmpty()
@@ -323,8 +300,7 @@ public final class WebServer implements AutoCloseable {
             ChannelPipeline pipeline = context.pipeline();
             PipelinedRequestGuard requests = new PipelinedRequestGuard();
             LimitedConnection limited = new LimitedConnection(context, requests);
-            if (!CONNECTIONS.admit(
-                    limited, boundPort.get(), options.isSsl() || optionalTls != null)) {
+            if (!CONNECTIONS.admit(limited, boundPort.get(), tls != null)) {
                 limited.close();
                 return;
             }
@@ -335,11 +311,39 @@ public final class WebServer implements AutoCloseable {
                     .<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator()
                     .maxMessagesPerRead(1);
             pipeline.addBefore(context.name(), "pipelined-requests", requests);
-            RequestHeaderTimeout.install(pipeline, headerTimeout);
+            RequestHeaderTimeout.install(pipeline, config.limits().headerTimeout());
             new IncompleteHeaderGuard().install(pipeline);
-            if (optionalTls != null) {
-                pipeline.addFirst(new OptionalSslHandler(optionalTls));
+            if (tls != null) {
+                connection.exceptionHandler(
+                        error -> LOG.debug("A connection to a TLS port failed", error));
+                pipeline.addFirst(
+                        config.tlsOptional() ? optionalTlsHandler(tls) : tlsHandler(context, tls));
             }
+            pipeline.addFirst(new UnreadResponseGuard(pipeline));
+        }
+
+        private ChannelHandler optionalTlsHandler(SslContext keys) {
+            return new OptionalSslHandler(keys) {
+                @Override
+                protected SslHandler newSslHandler(ChannelHandlerContext context, SslContext same) {
+                    return tlsHandler(context, same);
+                }
+            };
+        }
+
+        private SslHandler tlsHandler(ChannelHandlerContext context, SslContext keys) {
+            Channel channel = context.channel();
+            PendingTlsHandshake handshake =
+                    PendingTlsHandshake.begin(
+                            boundPort.get(),
+                            context.executor().ticker()::nanoTime,
+                            () ->
+                                    context.executor()
+                                            .execute(() -> UnreadResponseGuard.abort(channel)));
+            SslHandler encryption = keys.newHandler(context.alloc());
+            encryption.handshakeFuture().addListener(_ -> handshake.end());
+            channel.closeFuture().addListener(_ -> handshake.end());
+            return encryption;
         }
     }
 }

@@ -2,6 +2,7 @@ package io.mainstay.head.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.mainstay.access.api.Principal;
 import io.mainstay.access.api.Role;
@@ -9,7 +10,9 @@ import io.mainstay.head.base.AuthCredentials;
 import io.mainstay.head.base.AuthResult;
 import io.mainstay.head.base.Authenticator;
 import io.mainstay.head.base.PortUnavailableException;
+import io.mainstay.head.base.UnreadOutputAccount;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 
 import org.junit.jupiter.api.AfterEach;
@@ -29,6 +32,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 class WebServerTest {
@@ -206,6 +210,47 @@ class WebServerTest {
             // This connection is now older than the timeout, but is between two requests.
             quick.getOutputStream().write(whole);
             assertThat(readResponse(quick)).startsWith("HTTP/1.1 204 ");
+        }
+    }
+
+    @Test
+    void anUnreadResponseIsCountedAndDelaysPipelinedRequests() throws Exception {
+        var unread = UnreadOutputAccount.Budget.SHARED.usedBytes();
+        Buffer large = Buffer.buffer(new byte[16 << 20]);
+        AtomicInteger handled = new AtomicInteger();
+        try (WebServer server =
+                        WebServer.start(
+                                vertx,
+                                1,
+                                WebServerConfig.plain("test", "127.0.0.1", 0),
+                                request ->
+                                        RequestBodyReader.read(
+                                                request,
+                                                BODY_BYTES,
+                                                body -> {
+                                                    handled.addAndGet(body.length);
+                                                    HttpResponses.end(
+                                                            request,
+                                                            body.length == 0
+                                                                    ? Buffer.buffer()
+                                                                    : large);
+                                                }));
+                Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
+            socket.setSoTimeout(60_000);
+            socket.getOutputStream()
+                    .write(
+                            "POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\nx"
+                                    .repeat(4)
+                                    .getBytes(StandardCharsets.US_ASCII));
+            await().atMost(Duration.ofMinutes(1)).until(() -> unread.get() >= large.length());
+            assertThat(send(server, HttpRequest.newBuilder()).statusCode()).isEqualTo(200);
+            assertThat(handled).hasValue(1);
+
+            for (int i = 0; i < 4; i++) {
+                assertThat(readResponse(socket)).startsWith("HTTP/1.1 200 ");
+                socket.getInputStream().skipNBytes(large.length());
+            }
+            await().atMost(Duration.ofMinutes(1)).until(() -> unread.get() == 0);
         }
     }
 

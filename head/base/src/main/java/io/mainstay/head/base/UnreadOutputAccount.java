@@ -1,0 +1,111 @@
+package io.mainstay.head.base;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Charges the output that waits for one HTTP or gRPC client to a limit that all of them share.
+/// Output that the socket takes at once is never counted. Confined to the connection's event loop.
+///
+/// | the other connections hold | this one is closed if its output |
+/// |---|---|
+/// | half of the limit | has not shrunk for [#STALL_SECONDS] |
+/// | the limit | grows beyond [#SMALL_BYTES] |
+/// | one and a half times the limit | grows |
+public final class UnreadOutputAccount {
+    private static final Logger LOG = LoggerFactory.getLogger(UnreadOutputAccount.class);
+    private static final AtomicLong CLOSED_CONNECTIONS = new AtomicLong();
+
+    static final int STALL_SECONDS = 10;
+    static final int SMALL_BYTES = 64 << 10;
+
+    /// The unread output of all connections, and its limit. Thread-safe.
+    public record Budget(AtomicLong usedBytes, long maxBytes) {
+        public static final Budget SHARED = forHeap(Runtime.getRuntime().maxMemory());
+
+        public static Budget forHeap(long bytes) {
+            return new Budget(new AtomicLong(), bytes / 3);
+        }
+    }
+
+    /// The output side of a connection.
+    public interface Output {
+        /// Returns 0 once the connection is closed.
+        long unreadBytes();
+
+        void runInASecond(Runnable task);
+
+        /// Closes the connection and drops its output.
+        void abort();
+
+        String client();
+    }
+
+    private final Budget budget;
+    private final Output output;
+    private long countedBytes;
+    private int stalledSeconds;
+    private boolean isTimerSet;
+
+    public UnreadOutputAccount(Budget budget, Output output) {
+        this.budget = budget;
+        this.output = output;
+    }
+
+    /// Counts the output that a flush has left.
+    public void onFlushed() {
+        long bytes = output.unreadBytes();
+        if (bytes <= countedBytes) {
+            onDrained();
+            return;
+        }
+        budget.usedBytes().addAndGet(bytes - countedBytes);
+        countedBytes = bytes;
+        abortIfOthersHold(bytes > SMALL_BYTES ? budget.maxBytes() : budget.maxBytes() * 3 / 2);
+        setTimer();
+    }
+
+    /// Stops counting output that was sent or dropped. Without this call, that takes up to a second.
+    public void onDrained() {
+        long freed = countedBytes == 0 ? 0 : countedBytes - output.unreadBytes();
+        if (freed > 0) {
+            budget.usedBytes().addAndGet(-freed);
+            countedBytes -= freed;
+            stalledSeconds = 0;
+        }
+    }
+
+    private void setTimer() {
+        if (countedBytes > 0 && !isTimerSet) {
+            isTimerSet = true;
+            output.runInASecond(this::onTimer);
+        }
+    }
+
+    private void onTimer() {
+        isTimerSet = false;
+        onDrained();
+        if (countedBytes > 0 && ++stalledSeconds >= STALL_SECONDS) {
+            abortIfOthersHold(budget.maxBytes() / 2);
+        }
+        setTimer();
+    }
+
+    private void abortIfOthersHold(long limit) {
+        if (budget.usedBytes().get() - countedBytes <= limit) {
+            return;
+        }
+        long count = CLOSED_CONNECTIONS.incrementAndGet();
+        if (Long.bitCount(count) == 1) {
+            LOG.warn(
+                    "Closed connection from {} ({} so far): it has {} bytes of unread output, and other clients more than {}",
+                    output.client(),
+                    count,
+                    countedBytes,
+                    limit);
+        }
+        output.abort();
+        onDrained();
+    }
+}
