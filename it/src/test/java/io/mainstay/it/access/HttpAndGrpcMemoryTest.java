@@ -190,17 +190,25 @@ class HttpAndGrpcMemoryTest {
     }
 
     @Test
-    void unreadEurekaResponses() throws Exception {
+    void unreadEurekaResponses(@TempDir Path home) throws Exception {
+        // The connection limits of the other cases leave no room for this data.
+        try (NodeProcess registry = NodeProcess.start(home)) {
+            leaveLargeResponsesUnread(registry);
+            assertThat(registry.process().log()).doesNotContain("OutOfMemory", "live heap");
+        }
+    }
+
+    private void leaveLargeResponsesUnread(NodeProcess registry) throws Exception {
         String body =
                 "{\"host\":\"127.0.0.1\",\"port\":%d,\"metadata\":{\"a\":\"%s\"}}"
-                        .formatted(node.dtmPort(), "x".repeat(60_000));
+                        .formatted(registry.dtmPort(), "x".repeat(60_000));
         try (HttpClient client = HttpClient.newHttpClient()) {
             for (int i = 0; i < 100; i++) {
                 var response =
                         client.send(
                                 HttpRequest.newBuilder(
                                                 URI.create(
-                                                        node.httpUrl()
+                                                        registry.httpUrl()
                                                                 + "/api/v1/registry/instances/a/i"
                                                                 + i))
                                         .PUT(HttpRequest.BodyPublishers.ofString(body))
@@ -210,13 +218,13 @@ class HttpAndGrpcMemoryTest {
             }
         }
         connect(
-                URI.create(node.eurekaUrl()).getPort(),
+                URI.create(registry.eurekaUrl()).getPort(),
                 100,
                 "GET /eureka/apps HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(3).getBytes(UTF_8));
         Conditions.await(
                 "a client is closed",
                 TIMEOUT,
-                () -> node.process().log().contains("bytes of unread output"));
+                () -> registry.process().log().contains("bytes of unread output"));
     }
 
     @Test

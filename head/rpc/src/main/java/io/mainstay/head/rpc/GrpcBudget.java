@@ -7,14 +7,16 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /// The limits that all gRPC ports of a node share. Thread-safe.
 ///
-/// @param anonymous the memory of connections on which no call has logged in
+/// @param anonymousConnections a lower limit for connections on which no call has logged in
+/// @param anonymous the memory of those connections
 /// @param loggedIn the memory of all other connections
 record GrpcBudget(
         ConnectionLimiter connections,
+        ConnectionLimiter anonymousConnections,
         Pool anonymous,
         Pool loggedIn,
         UnreadOutputAccount.Budget output) {
-    /// A connection with one call takes 10 KB, so the limit stays just below the memory alarm.
+    /// A connection with one call takes 10 KB, so an empty node stays just below the memory alarm.
     private static final int CONNECTIONS_PER_MIB = 50;
 
     private static final int RESERVED_MIB = 96;
@@ -29,6 +31,7 @@ record GrpcBudget(
         long usableMib = Math.max(heapMib / 2, heapMib - RESERVED_MIB);
         return new GrpcBudget(
                 new ConnectionLimiter("gRPC", usableMib * CONNECTIONS_PER_MIB),
+                new ConnectionLimiter("unauthenticated gRPC", usableMib * CONNECTIONS_PER_MIB / 2),
                 new Pool(new AtomicLong(), bytes / 16),
                 new Pool(new AtomicLong(), bytes / 8),
                 output);

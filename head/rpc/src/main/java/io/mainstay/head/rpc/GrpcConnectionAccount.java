@@ -77,6 +77,7 @@ final class GrpcConnectionAccount implements ConnectionLimiter.Connection {
         loggedInCalls.incrementAndGet();
         if (!pool.equals(budget.loggedIn())) {
             pool.usedBytes().addAndGet(-chargedBytes());
+            budget.anonymousConnections().release(this);
             pool = budget.loggedIn();
             pool.usedBytes().addAndGet(chargedBytes());
         }

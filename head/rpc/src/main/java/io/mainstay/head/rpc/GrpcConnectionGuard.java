@@ -74,7 +74,9 @@ final class GrpcConnectionGuard extends ChannelDuplexHandler {
     public void handlerAdded(ChannelHandlerContext context) {
         GrpcConnectionAccount opened = new GrpcConnectionAccount(budget, context);
         if (!(context.channel().localAddress() instanceof InetSocketAddress local)
+                || !budget.anonymousConnections().admit(opened, local.getPort(), isTls)
                 || !budget.connections().admit(opened, local.getPort(), isTls)) {
+            budget.anonymousConnections().release(opened);
             context.close();
             return;
         }
@@ -133,6 +135,7 @@ final class GrpcConnectionGuard extends ChannelDuplexHandler {
         endHandshake();
         account = null;
         budget.connections().release(closed);
+        budget.anonymousConnections().release(closed);
         closed.release(isDecoderCharged ? DECODER_BYTES : 0);
         closed.onClosed();
     }

@@ -293,6 +293,16 @@ class GrpcServerTest {
         assertThat(ended).containsExactly(Status.Code.OK);
     }
 
+    @Test
+    void connectionsWithoutALoginGetHalfOfTheLimit() throws IOException {
+        Socket oldest = sendRaw("");
+        for (int i = 0; i < 25; i++) {
+            sendRaw("");
+        }
+
+        until(() -> isClosed(oldest));
+    }
+
     /// Returns a HEADERS frame that starts a call on stream 1.
     private static String headers(String path, String... namesAndValues) throws Exception {
         var headers =
