@@ -2,6 +2,12 @@ package io.mainstay.it.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+import com.rabbitmq.client.MessageProperties;
+
+import io.mainstay.cli.CliJson;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.NodeProcess;
 import io.mainstay.testkit.ReservedPorts;
@@ -20,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
@@ -104,8 +111,7 @@ class ConcurrentBootstrapTest {
         }
     }
 
-    @Test
-    void nodesStayOneClusterWhicheverLosesItsDisk() throws Exception {
+    private void startAll() throws Exception {
         List<CompletableFuture<NodeProcess>> starts =
                 IntStream.range(0, 3)
                         .mapToObj(
@@ -119,6 +125,60 @@ class ConcurrentBootstrapTest {
         }
         assertThat(clusterViews()).hasSize(1);
         awaitVoters();
+    }
+
+    @Test
+    void emptyDirectoryDoesNotDropTheOnlyReplicaOfAQueue() throws Exception {
+        startAll();
+        NodeProcess node = nodes.getLast();
+        try (Connection connection = connect(node)) {
+            Channel channel = connection.createChannel();
+            channel.confirmSelect();
+            channel.queueDeclare("single", true, false, false, Map.of("x-replicas", 1));
+            channel.basicPublish("", "single", MessageProperties.PERSISTENT_BASIC, new byte[1]);
+            channel.waitForConfirmsOrDie(TIMEOUT.toMillis());
+        }
+        Path data = directory.resolve("2/data");
+        node.kill();
+        Path unmounted = Files.move(data, directory.resolve("unmounted"));
+        node.restart();
+        Conditions.await(
+                "the new member in every replicated group",
+                TIMEOUT,
+                () ->
+                        CliJson.list(
+                                        CliJson.parse(
+                                                TestHttp.get(node.httpUrl() + "/api/v1/cluster")
+                                                        .body()),
+                                        "groups")
+                                .stream()
+                                .map(group -> TestCluster.ids(group, "voters"))
+                                .allMatch(
+                                        voters ->
+                                                voters.size() == 1
+                                                        || (voters.size() == 3
+                                                                && voters.contains(4))));
+        assertThat(clusterViews()).singleElement().asString().contains("[1, 2, 3, 4]");
+
+        node.kill();
+        empty(data);
+        Files.move(unmounted, data);
+        node.restart();
+        try (Connection connection = connect(nodes.getFirst())) {
+            assertThat(connection.createChannel().basicGet("single", true)).isNotNull();
+        }
+    }
+
+    private static Connection connect(NodeProcess node) throws Exception {
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setHost("127.0.0.1");
+        factory.setPort(node.amqpPort());
+        return factory.newConnection();
+    }
+
+    @Test
+    void nodesStayOneClusterWhicheverLosesItsDisk() throws Exception {
+        startAll();
         try (HeartbeatingClient client =
                 new HeartbeatingClient("ORDERS", "before", LEASE_SECONDS, nodes, 2)) {
             awaitRegistered(nodes.getFirst(), client.id());

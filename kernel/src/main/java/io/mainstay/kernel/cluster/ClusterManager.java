@@ -65,7 +65,7 @@ public final class ClusterManager implements AutoCloseable {
     private final CaManager caManager;
     private volatile String zone = "";
     private LeaderFitness fitness = LeaderFitness.ALL;
-    private Supplier<Optional<DataGroups>> intent = Optional::empty;
+    private volatile Supplier<Optional<DataGroups>> intent = Optional::empty;
     private PeerAddressBook addressBook;
     private @Nullable SeedNodes seedNodes;
     private @Nullable InetSocketAddress listening;
@@ -513,9 +513,10 @@ public final class ClusterManager implements AutoCloseable {
         return addressBook.own();
     }
 
-    /// Removes a node from the cluster.
-    public CompletableFuture<ClusterMember> remove(int node) {
-        return requireSuccess(commands().submit(new MemberCommand.Leave(node)));
+    /// Removes a node from the cluster, see [MemberCommand.LeaveIfRedundant].
+    public CompletableFuture<ClusterMember> remove(int node, boolean mayLoseData) {
+        boolean onlyIfRedundant = !mayLoseData && intent.get().isPresent();
+        return requireSuccess(commands().submit(MemberCommand.leave(node, onlyIfRedundant)));
     }
 
     /// Drains or undrains a node. A drained node leads no raft group that another node can take
@@ -573,7 +574,7 @@ public final class ClusterManager implements AutoCloseable {
         try {
             for (int node : members().byNode().keySet()) {
                 if (node != self) {
-                    remove(node).get(REMOVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+                    remove(node, true).get(REMOVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                 }
             }
         } catch (ExecutionException | TimeoutException e) {

@@ -117,10 +117,32 @@ final class JoinHandler {
                         newMember.name(),
                         member.name(),
                         member.address());
-                removals.add(commands.submit(new MemberCommand.Leave(member.node())));
+                removals.add(retire(member));
             }
         }
         return CompletableFuture.allOf(removals.toArray(CompletableFuture[]::new));
+    }
+
+    /// Removes a member, or marks it as leaving if data would be lost with it: its volume may only
+    /// have failed to mount.
+    private CompletableFuture<MemberOutcome> retire(ClusterMember member) {
+        boolean isPlaced = intent.get().isPresent();
+        return commands.submit(MemberCommand.leave(member.node(), isPlaced))
+                .thenCompose(
+                        outcome -> {
+                            if (!isPlaced
+                                    || member.isLeaving()
+                                    || !(outcome
+                                            instanceof MemberOutcome.Rejected(String reason))) {
+                                return CompletableFuture.completedFuture(outcome);
+                            }
+                            LOG.warn(
+                                    "{} Start it on its old data directory, or run: mainstay cluster remove {} --lose-data",
+                                    reason,
+                                    member.node());
+                            return commands.submit(
+                                    new MemberCommand.Started(member.withLeaving(1, false)));
+                        });
     }
 
     /// Returns how many data groups the new node starts with. The second and the third node copy the

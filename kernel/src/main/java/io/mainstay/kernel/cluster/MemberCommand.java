@@ -33,6 +33,10 @@ public sealed interface MemberCommand {
     /// Removes a node from the cluster.
     record Leave(int node) implements MemberCommand {}
 
+    /// Like [Leave], but rejected if a data group would lose its majority. The check is part of the
+    /// command because replicas keep moving after a removal was planned.
+    record LeaveIfRedundant(int node) implements MemberCommand {}
+
     /// Sets the cluster CA. The first node to issue an invitation creates it, once.
     ///
     /// @param secret the encoded CA, as [ClusterMembers#authority] returns it
@@ -45,8 +49,15 @@ public sealed interface MemberCommand {
     ///     rotation is complete
     record RotateCa(byte[] certifying, byte @Nullable [] other) implements MemberCommand {}
 
+    static MemberCommand leave(int node, boolean onlyIfRedundant) {
+        return onlyIfRedundant ? new LeaveIfRedundant(node) : new Leave(node);
+    }
+
     /// Returns the [FormatLevel] of a command.
     static int level(MemberCommand command) {
+        if (command instanceof LeaveIfRedundant) {
+            return FormatLevel.V0_3;
+        }
         return command instanceof RotateCa ? FormatLevel.AUTHORITIES : LEVEL;
     }
 
@@ -58,6 +69,7 @@ public sealed interface MemberCommand {
             case Leave _ -> 4;
             case InitCa _ -> 5;
             case RotateCa _ -> 6;
+            case LeaveIfRedundant _ -> 7;
         };
     }
 
@@ -69,6 +81,7 @@ public sealed interface MemberCommand {
             case Join(String token, ClusterMember member) -> member.write(out.text(token));
             case Started(ClusterMember member) -> member.write(out);
             case Leave(int node) -> out.number(node);
+            case LeaveIfRedundant(int node) -> out.number(node);
             case InitCa(byte[] secret) -> out.bytes(secret);
             case RotateCa(byte[] certifying, byte[] other) ->
                     out.bytes(certifying).bytesOrNull(other);
@@ -88,6 +101,7 @@ public sealed interface MemberCommand {
             case 4 -> new Leave((int) in.number());
             case 5 -> new InitCa(in.bytes());
             case 6 -> new RotateCa(in.bytes(), in.bytesOrNull());
+            case 7 -> new LeaveIfRedundant((int) in.number());
             default -> throw new Check.InvariantViolation("unknown member command " + kind);
         };
     }

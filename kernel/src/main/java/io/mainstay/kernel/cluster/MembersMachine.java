@@ -8,16 +8,21 @@ import io.mainstay.kernel.cluster.MemberCommand.InitCa;
 import io.mainstay.kernel.cluster.MemberCommand.Invite;
 import io.mainstay.kernel.cluster.MemberCommand.Join;
 import io.mainstay.kernel.cluster.MemberCommand.Leave;
+import io.mainstay.kernel.cluster.MemberCommand.LeaveIfRedundant;
 import io.mainstay.kernel.cluster.MemberCommand.RotateCa;
 import io.mainstay.kernel.cluster.MemberCommand.Started;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.placement.DataGroup;
+import io.mainstay.kernel.placement.DataGroups;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 
 /// The state machine in the metadata raft group `meta` that holds the [ClusterMembers].
@@ -33,6 +38,13 @@ public final class MembersMachine implements StateMachine<MemberCommand, MemberO
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private ClusterMembers state = ClusterMembers.NONE;
     private volatile ClusterMembers view = ClusterMembers.NONE;
+    private Supplier<DataGroups> dataGroups = () -> DataGroups.initial(1);
+
+    /// Sets the source of the data groups as of the command that is being applied. Call before
+    /// `meta` opens.
+    public void setDataGroups(Supplier<DataGroups> applied) {
+        dataGroups = applied;
+    }
 
     /// Returns the published view of the members. Callable on any thread.
     public ClusterMembers members() {
@@ -62,6 +74,7 @@ public final class MembersMachine implements StateMachine<MemberCommand, MemberO
                     case Join join -> join(join, timeMs);
                     case Started(ClusterMember member) -> start(member);
                     case Leave(int node) -> leave(node);
+                    case LeaveIfRedundant(int node) -> leaveIfRedundant(node);
                     case InitCa(byte[] secret) -> {
                         if (state.authority() == null) {
                             state = state.with(secret);
@@ -125,6 +138,22 @@ public final class MembersMachine implements StateMachine<MemberCommand, MemberO
             state = state.with(updated);
         }
         return new MemberOutcome.Done(updated);
+    }
+
+    private MemberOutcome leaveIfRedundant(int node) {
+        Set<Integer> members = state.byNode().keySet();
+        for (DataGroup group : dataGroups.get().byId().values()) {
+            List<Integer> hosts = group.hosts();
+            List<Integer> present = hosts.stream().filter(members::contains).toList();
+            if (group.isActive()
+                    && present.contains(node)
+                    && present.size() - 1 <= hosts.size() / 2) {
+                return new MemberOutcome.Rejected(
+                        "Node %s was not removed: raft group %d cannot continue without its replica."
+                                .formatted(state.nameOf(node), group.id()));
+            }
+        }
+        return leave(node);
     }
 
     private MemberOutcome leave(int node) {

@@ -120,6 +120,15 @@ final class ClusterModel {
             return node.liveness() == Liveness.DOWN || node.liveness() == Liveness.DEAD;
         }
 
+        /// Whether the node is down, and no move should wait for its return.
+        boolean isAbandoned() {
+            return node.liveness() == Liveness.DEAD || (isDownOrDead() && !wantsReplicas());
+        }
+
+        boolean isFull() {
+            return isUp() && node.freeBytes() < 0;
+        }
+
         boolean wantsReplicas() {
             return node.hosting() == Hosting.PREFERRED || node.hosting() == Hosting.ALLOWED;
         }
@@ -213,6 +222,18 @@ final class ClusterModel {
                 up += host.isUp() ? 1 : 0;
             }
             return up > voters.size() / 2;
+        }
+
+        /// Whether the group has lacked a quorum for longer than a restart takes.
+        boolean isOffline() {
+            if (!intent.isActive() || hasQuorum()) {
+                return false;
+            }
+            List<Host> voters = members(intent.hosts());
+            return !voters.isEmpty()
+                    && (intent.leader() < 0
+                            || voters.stream().filter(host -> !host.isDownOrDead()).count()
+                                    <= intent.hosts().size() / 2);
         }
 
         int othersInZone(int zone, @Nullable Host except) {

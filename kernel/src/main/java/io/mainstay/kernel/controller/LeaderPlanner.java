@@ -29,11 +29,15 @@ final class LeaderPlanner {
     /// One transfer in a chain of them.
     private record Transfer(Group group, Host from) {}
 
-    /// Gives each group a leader among its planned replicas.
+    /// Gives each group a leader among its planned replicas, unless it is offline.
     LeaderPlanner(ClusterModel model) {
         this.model = model;
         List<Group> leaderless = new ArrayList<>();
         for (Group group : model.groups) {
+            if (group.isOffline()) {
+                group.leader = -1;
+                continue;
+            }
             List<Host> candidates = candidates(group);
             Host leader =
                     candidates.stream()

@@ -94,6 +94,8 @@ final class MoveExecutor {
     private @Nullable Step nextMoveStep(DataGroup group, List<Integer> voters) {
         Set<Integer> live = new HashSet<>(groups.followers(group.id()));
         live.removeIf(node -> !context.probe.isUp(node));
+        // A removed node stays connected for a moment.
+        live.removeAll(context.probe.members().former().keySet());
         live.add(self);
         List<Integer> surplus =
                 voters.stream()

@@ -68,18 +68,22 @@ final class PlacementController {
         }
         List<CompletableFuture<Boolean>> results =
                 commands.stream()
-                        .filter(command -> !isRestoredHere(command))
+                        .filter(
+                                command ->
+                                        !(command instanceof DataGroupCommand.MarkLost lost)
+                                                || isLost(lost.group(), input.intent()))
                         .map(command -> record(command, input.intent()))
                         .toList();
         return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
                 .thenApply(_ -> results.stream().allMatch(CompletableFuture::join));
     }
 
-    /// After a restore, the intent names only former members until this node has adopted the group.
-    private boolean isRestoredHere(DataGroupCommand command) {
-        return command instanceof DataGroupCommand.MarkLost lost
-                && context.groups.find(lost.group()) instanceof RaftGroup replica
-                && !replica.isReplicated();
+    /// Confirms a loss. The planner's members may be older than its intent. After a restore, the intent
+    /// names only former members until this node has adopted the group.
+    private boolean isLost(int group, DataGroups intent) {
+        RaftGroup replica = context.groups.find(group);
+        return context.probe.members().former().keySet().containsAll(intent.hostsOf(group))
+                && (replica == null || replica.isReplicated());
     }
 
     private CompletableFuture<Boolean> record(DataGroupCommand command, DataGroups before) {

@@ -24,7 +24,7 @@ import java.util.Set;
 ///
 /// It plans the whole way to the final placement, so that no replica moves twice, and returns as
 /// much of that plan as the limit on concurrent moves allows. In order of priority:
-/// 1. Redirect moves whose target is down.
+/// 1. Redirect moves whose target is down or low on disk.
 /// 2. Repair: give each group its number of replicas, on nodes that are alive and should host them.
 /// 3. Spread over zones, then by count, see [ReplicaBalancer].
 /// 4. Add groups.
@@ -115,7 +115,11 @@ final class PlacementPlanner {
         sources.sort(Comparator.comparing(host -> !host.isUp()));
         group.replicas.stream()
                 .filter(host -> group.intent.catchingUp().contains(host.id()))
-                .filter(host -> host.isDownOrDead() || host.node.hosting() == Hosting.FORBIDDEN)
+                .filter(
+                        host ->
+                                host.isDownOrDead()
+                                        || host.isFull()
+                                        || host.node.hosting() == Hosting.FORBIDDEN)
                 .toList()
                 .forEach(group::remove);
         while (group.replicas.size() < group.intent.replicas().size() && !sources.isEmpty()) {
@@ -124,7 +128,7 @@ final class PlacementPlanner {
         for (Host host : List.copyOf(group.replicas)) {
             if (host.isDownOrDead() && !sources.isEmpty() && sources.getFirst().isUp()) {
                 group.move(host, sources.removeFirst());
-            } else if (host.node.liveness() == Liveness.DEAD
+            } else if (host.isAbandoned()
                     && !group.isNewOn(host)
                     && group.hasQuorum()
                     && model.bestTarget(group, host) instanceof Host target) {

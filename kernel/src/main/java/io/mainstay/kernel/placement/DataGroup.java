@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 ///     therefore are not voters
 /// @param outgoing the nodes that keep their replica only until the move is complete
 /// @param moving whether the voters may differ from `replicas`
-/// @param leader the preferred leader, or -1. While the group is being created, the node that
-///     bootstraps it
+/// @param leader the preferred leader, or -1 if the group is not adopted or has lost its quorum.
+///     While the group is being created, the node that bootstraps it
 public record DataGroup(
         int id,
         int factor,

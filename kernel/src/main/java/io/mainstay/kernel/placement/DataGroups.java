@@ -13,6 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntToLongFunction;
+import java.util.function.Predicate;
 
 /// The data groups of the cluster and their intended placement, as stored in `meta`. Immutable.
 ///
@@ -90,7 +91,8 @@ public record DataGroups(
     }
 
     /// Chooses the groups for a new queue, or for new partitions of one topic: different leaders
-    /// first, then the least loaded groups, then the least loaded nodes.
+    /// first, then the least loaded groups, then the least loaded nodes. Groups without a quorum are
+    /// chosen only if there are no others.
     ///
     /// State machines call this while they apply a command, so its results are part of format
     /// level 5 and must not change.
@@ -102,6 +104,10 @@ public record DataGroups(
         List<DataGroup> candidates = new ArrayList<>(withFactor(factor));
         if (candidates.isEmpty()) {
             return List.of();
+        }
+        Predicate<DataGroup> isOffline = group -> group.isAdopted() && group.leader() < 0;
+        if (!candidates.stream().allMatch(isOffline)) {
+            candidates.removeIf(isOffline);
         }
         Collections.rotate(candidates, -Math.floorMod(seed, candidates.size()));
         Loads loads = new Loads();

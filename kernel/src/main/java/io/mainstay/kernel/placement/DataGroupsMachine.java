@@ -146,7 +146,8 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
                             group ->
                                     group.isActive()
                                             && group.isAdopted()
-                                            && replicas.contains(leader),
+                                            && !replicas.isEmpty()
+                                            && (leader == -1 || replicas.contains(leader)),
                             group -> group.movingTo(replicas, leader));
             case CaughtUp(int id, long version, int node) ->
                     update(

@@ -212,7 +212,7 @@ class ClusterManagerTest {
     void removedNodeIsNotifiedAndCannotRestart() throws Exception {
         Node one = start("one", null);
         Node two = start("two", invitation(one));
-        one.cluster.remove(2).get(30, TimeUnit.SECONDS);
+        one.cluster.remove(2, false).get(30, TimeUnit.SECONDS);
         assertThat(two.cluster.removed().get(60, TimeUnit.SECONDS)).contains("--discard");
         nodes.remove(two);
         two.close();

@@ -6,9 +6,12 @@ import io.mainstay.kernel.cluster.MemberCommand.InitCa;
 import io.mainstay.kernel.cluster.MemberCommand.Invite;
 import io.mainstay.kernel.cluster.MemberCommand.Join;
 import io.mainstay.kernel.cluster.MemberCommand.Leave;
+import io.mainstay.kernel.cluster.MemberCommand.LeaveIfRedundant;
 import io.mainstay.kernel.cluster.MemberCommand.Started;
 import io.mainstay.kernel.cluster.MemberOutcome.Done;
 import io.mainstay.kernel.cluster.MemberOutcome.Rejected;
+import io.mainstay.kernel.placement.DataGroupCommand;
+import io.mainstay.kernel.placement.DataGroupsMachine;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -189,5 +192,26 @@ class MembersMachineTest {
         assertThat(again.clients()).isEqualTo(leaving.clients());
         assertThat(first.clientsAfterRestart(first.listeners())).doesNotContainKey("drained");
         assertThat(leaving.withLeaving(0, false).isDrained()).isFalse();
+    }
+
+    @Test
+    void nodeStaysWhileADataGroupNeedsIt() {
+        DataGroupsMachine groups = new DataGroupsMachine(() -> 2);
+        machine.setDataGroups(groups::applied);
+        for (String name : List.of("b", "c", "d")) {
+            apply(new Invite(name, Long.MAX_VALUE));
+            apply(new Join(name, member(0, name)));
+        }
+        List.of(
+                        new DataGroupCommand.Adopt(1, 0, List.of(1, 2, 3), 1),
+                        new DataGroupCommand.Adopt(2, 0, List.of(1), 1),
+                        new DataGroupCommand.Assign(2, 1, List.of(4), 4),
+                        new DataGroupCommand.CaughtUp(2, 2, 4))
+                .forEach(command -> groups.apply(0, 0, command));
+
+        assertRejected(apply(new LeaveIfRedundant(4)), "group 2");
+        assertThat(apply(new LeaveIfRedundant(3))).isInstanceOf(Done.class);
+        assertRejected(apply(new LeaveIfRedundant(2)), "group 1");
+        assertThat(apply(new Leave(4))).isInstanceOf(Done.class);
     }
 }

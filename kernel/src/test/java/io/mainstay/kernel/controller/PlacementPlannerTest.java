@@ -254,13 +254,48 @@ class PlacementPlannerTest {
         List<DataGroup> single =
                 cluster.converge().on(4).stream().filter(group -> group.factor() == 1).toList();
         cluster.set(4, Liveness.DEAD, Hosting.ALLOWED);
-        assertThat(cluster.converge().on(4)).hasSize(2).isEqualTo(single);
+        assertThat(cluster.converge().on(4))
+                .hasSize(2)
+                .usingRecursiveFieldByFieldElementComparatorIgnoringFields("leader")
+                .isEqualTo(single);
         cluster.nodes.remove(4);
         assertThat(cluster.converge().on(4))
                 .hasSize(2)
                 .allMatch(group -> group.state() == DataGroup.State.LOST);
         assertThat(cluster.intent().choose(1, 20, _ -> 0, 0))
                 .doesNotContain(single.getFirst().id());
+    }
+
+    @Test
+    void groupWithoutAQuorumIsNotChosenUntilItIsBack() {
+        PlannedCluster cluster = cluster(3);
+        cluster.apply(new DataGroupCommand.RequestFactor(1));
+        cluster.converge();
+        for (Liveness liveness : List.of(Liveness.DOWN, Liveness.SUSPECT, Liveness.UP)) {
+            cluster.set(3, liveness, Hosting.ALLOWED);
+            DataGroups intent = cluster.converge().intent();
+            assertThat(intent.choose(1, 12, _ -> 0, 0))
+                    .filteredOn(id -> intent.hostsOf(id).contains(3))
+                    .hasSize(liveness == Liveness.UP ? 4 : 0);
+        }
+    }
+
+    @Test
+    void movesToANodeThatRunsLowOnDiskAreCancelled() {
+        PlannedCluster cluster = cluster(3).growTo(4, 1);
+        cluster.plan().forEach(cluster::apply);
+        cluster.nodes.put(4, new Node(4, "", Liveness.UP, Hosting.ALLOWED, -1, false, Set.of()));
+        assertThat(cluster.converge().copied).isZero();
+    }
+
+    @Test
+    void repairDoesNotWaitForATargetThatIsDownAndLeaving() {
+        PlannedCluster cluster = new PlannedCluster(1, 1).growTo(4, 1);
+        cluster.apply(new DataGroupCommand.Adopt(1, 1, List.of(1, 2), 1));
+        cluster.apply(new DataGroupCommand.Assign(1, 2, List.of(1, 2, 3), 1));
+        cluster.apply(new DataGroupCommand.CaughtUp(1, 3, 3));
+        cluster.set(3, Liveness.DOWN, Hosting.FORBIDDEN);
+        assertThat(cluster.plan()).contains(new DataGroupCommand.Assign(1, 3, List.of(1, 2, 4), 1));
     }
 
     /// Prints the planning times. A real cluster has at most 9,999 data groups, so this one bypasses

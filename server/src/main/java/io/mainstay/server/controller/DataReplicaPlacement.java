@@ -31,12 +31,14 @@ record DataReplicaPlacement(ClusterStatusSnapshot snapshot) {
     List<Integer> targets(Collection<ClusterMember> members, int source) {
         return VoterPlan.dataNodeCandidates(members).stream()
                 .filter(node -> node != source)
-                .filter(
-                        node ->
-                                snapshot.reports().containsKey(node)
-                                        ? snapshot.capacity(node).acceptsReplicas()
-                                        : snapshot.hasDataReplicas(node))
+                .filter(this::mayHost)
                 .toList();
+    }
+
+    boolean mayHost(int node) {
+        return snapshot.reports().containsKey(node)
+                ? snapshot.capacity(node).acceptsReplicas()
+                : snapshot.hasDataReplicas(node);
     }
 
     /// Returns the highest number of wanted replicas among the groups on a node; 0 below format

@@ -70,7 +70,7 @@ record NodeRemovalHandler(
                 plan.evacuates()
                         ? cluster.replace(
                                 node, NodeRemovalPlan.MIN_REMAINING_NODES, plan.losesData())
-                        : cluster.remove(node);
+                        : cluster.remove(node, allowDataLoss);
         return changed.thenApply(
                 member -> new RemovedNodeJson(node, member.name(), plan.evacuates()));
     }

@@ -48,6 +48,14 @@ public record NodeRemovalPlan(
                                 .formatted(now.name(member.node())));
             }
         }
+        List<Integer> others =
+                VoterPlan.remainingNodes(members).stream().filter(other -> other != node).toList();
+        int needed = Math.min(placement.maxReplicas(node), VoterPlan.voterCount(others.size()));
+        if (others.stream().filter(placement::mayHost).count() < needed) {
+            return rejected(
+                    "The replicas of %s need %d other nodes that accept replicas: add or start a node, or pass --now to continue with fewer replicas."
+                            .formatted(now.name(node), needed));
+        }
         DataLoss loss = DataLoss.afterMoves(now, node, contents);
         List<String> steps = new ArrayList<>();
         steps.add(

@@ -41,7 +41,7 @@ record NodeReplacementPlan(
                     "%s is leaving the cluster: wait until that has finished."
                             .formatted(leaving.getFirst()));
         }
-        if (now.state() == ClusterStatusSnapshot.State.HALTED) {
+        if (now.state() == ClusterStatusSnapshot.State.HALTED && !now.canStop(node)) {
             return rejected(now.messages().summary());
         }
         int minRemainingNodes =

@@ -94,6 +94,7 @@ public final class ReplacementReconciler {
         Collection<RaftGroupReport> groups = now.groups().values();
         return groups.stream().noneMatch(RaftGroupReport::isDataGroup)
                 || groups.stream()
+                        .filter(group -> !now.isPlacedElsewhere(node, group))
                         .anyMatch(
                                 group ->
                                         now.hasFactorOne(group)
@@ -106,11 +107,12 @@ public final class ReplacementReconciler {
         int node = member.node();
         int downTicks = now.reports().containsKey(node) ? 0 : ticksDown.getOrDefault(node, 0) + 1;
         ticksDown.put(node, downTicks);
-        if (isNeeded(now, node, member.allowsDataLoss() && downTicks > TICKS_UNTIL_LOST)
+        boolean isLost = member.allowsDataLoss() && downTicks > TICKS_UNTIL_LOST;
+        if (isNeeded(now, node, isLost)
                 || !member.allowsDataLoss() && !contents.pinnedTo(node).isEmpty()) {
             return;
         }
-        cluster.remove(member.node())
+        cluster.remove(node, isLost)
                 .whenComplete(
                         (removed, failure) -> {
                             if (failure == null) {

@@ -35,7 +35,12 @@ record ClusterQuorum(ClusterStatusSnapshot snapshot) {
     }
 
     boolean canStop(Set<Integer> nodes) {
-        return sharedGroups().stream().allMatch(group -> faultTolerance(group, nodes) >= 0);
+        return sharedGroups().stream()
+                .filter(group -> faultTolerance(group, nodes) < 0)
+                .allMatch(
+                        group ->
+                                nodes.stream()
+                                        .allMatch(node -> snapshot.isPlacedElsewhere(node, group)));
     }
 
     /// The voters that are low on disk and that a majority would need without `node`. The groups

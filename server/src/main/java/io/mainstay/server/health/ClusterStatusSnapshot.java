@@ -172,6 +172,12 @@ public record ClusterStatusSnapshot(
         return group.voters().contains(node) || wanted != null && wanted.hosts().contains(node);
     }
 
+    /// Whether the intent shows that a data group does not involve the node, even without a leader.
+    public boolean isPlacedElsewhere(int node, RaftGroupReport group) {
+        DataGroup wanted = intent.get(group.id());
+        return wanted != null && wanted.isAdopted() && !mayVote(node, group);
+    }
+
     public List<Integer> inSyncVoters(RaftGroupReport group) {
         return group.voters().stream().filter(voter -> isInSync(voter, group)).toList();
     }
@@ -309,7 +315,7 @@ public record ClusterStatusSnapshot(
                 : State.DEGRADED;
     }
 
-    /// Whether all shared groups keep their quorum without the node.
+    /// Whether the shared groups that involve the node have a quorum without it.
     public boolean canStop(int node) {
         return names.size() > 1 && new ClusterQuorum(this).canStop(Set.of(node));
     }

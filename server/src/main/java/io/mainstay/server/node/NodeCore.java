@@ -178,6 +178,7 @@ public record NodeCore(
         DataGroupsMachine dataGroups =
                 new DataGroupsMachine(() -> placement.applied().queues().groups());
         services.register(DataGroupsMachine.class, dataGroups);
+        cluster.machine().setDataGroups(dataGroups::applied);
         cluster.setPlacementIntent(
                 () ->
                         placement.placement().level() >= FormatLevel.V0_3

@@ -165,4 +165,33 @@ class PerGroupPlansTest {
         assertThat(ReplicaMovePlan.evacuation(without(), members.subList(0, 5), 1, 2).problem())
                 .contains("need 5 other nodes");
     }
+
+    @Test
+    void groupWithoutAQuorumBlocksOnlyItsOwnNodes() {
+        ClusterStatusSnapshot now = without(4, 6);
+        assertThat(NODES.stream().filter(now::canStop)).containsExactly(1, 2, 3);
+        assertThat(NODES)
+                .filteredOn(
+                        node ->
+                                NodeReplacementPlan.of(now, members, node, CONTENTS)
+                                        .problem()
+                                        .isEmpty())
+                .containsExactly(1, 2, 3);
+
+        intent.put(2, DataGroup.settled(2, 3, List.of(3, 4, 5), 3));
+        intent.remove(3);
+        assertThat(ReplacementReconciler.isNeeded(without(3, 4), 6, false)).isFalse();
+    }
+
+    @Test
+    void removalThatCouldNeverFinishIsRejected() {
+        ClusterStatusSnapshot now = without();
+        List.of(4, 5, 6)
+                .forEach(
+                        node ->
+                                now.capacities()
+                                        .put(node, new NodeCapacity(1L << 40, 0, 0, false)));
+        assertThat(NodeRemovalPlan.evacuating(now, members, 3, CONTENTS).problem())
+                .contains("--now");
+    }
 }

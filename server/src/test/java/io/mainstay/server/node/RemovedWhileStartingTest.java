@@ -42,7 +42,7 @@ class RemovedWhileStartingTest {
 
         @Override
         public void start(RaftGroups groups) throws InterruptedException {
-            other.cluster().remove(groups.nodeId()).join();
+            other.cluster().remove(groups.nodeId(), true).join();
             new CountDownLatch(1).await();
         }
 
