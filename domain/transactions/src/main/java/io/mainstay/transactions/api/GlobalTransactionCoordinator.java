@@ -100,10 +100,12 @@ public interface GlobalTransactionCoordinator {
     void register(String gid, TransactionBranch branch, Consumer<TransactionOutcome> done);
 
     /// Adds a branch whose id was generated for this call. Unlike [#register] it is not
-    /// idempotent: an id that exists is a [TransactionOutcome.Conflict].
+    /// idempotent: an id that exists is a [TransactionOutcome.Conflict]. A successful outcome lists no
+    /// branches.
     void addBranch(String gid, TransactionBranch branch, Consumer<TransactionOutcome> done);
 
-    /// Replaces the payload of a branch that has not been committed or rolled back.
+    /// Replaces the payload of a branch that has not been committed or rolled back. A successful
+    /// outcome lists no branches.
     void updateBranch(String gid, String id, String payload, Consumer<TransactionOutcome> done);
 
     /// Records what a saga's engine reports; see [TransactionMode#STATE_MACHINE].

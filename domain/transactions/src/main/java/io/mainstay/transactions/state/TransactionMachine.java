@@ -113,8 +113,9 @@ public final class TransactionMachine
                     submit(draft, options, timeMs);
             case Abort(String gid, String reason) -> abort(gid, reason, timeMs);
             case Register(String gid, TransactionBranch branch) -> register(gid, branch, timeMs);
-            case AddBranch(String gid, TransactionBranch branch) -> addBranch(gid, branch, timeMs);
-            case UpdateBranch update -> updateBranch(update, timeMs);
+            case AddBranch(String gid, TransactionBranch branch) ->
+                    withoutBranches(addBranch(gid, branch, timeMs));
+            case UpdateBranch update -> withoutBranches(updateBranch(update, timeMs));
             case ReportSaga report -> reportSaga(report, timeMs);
             case Finish finish -> finish(finish, timeMs);
             case RecordResult recorded -> recordResult(recorded, timeMs);
@@ -264,6 +265,14 @@ public final class TransactionMachine
                         branch.forward(),
                         branch.backward()));
         return complete(new TransactionTransition(found.withBranches(branches), nowMs));
+    }
+
+    /// Keeps the size of a reply to another node independent of the number of branches.
+    private static Applied<TransactionOutcome> withoutBranches(
+            Applied<TransactionOutcome> applied) {
+        return applied.reply() instanceof Done(var changed)
+                ? new Applied<>(new Done(changed.withBranches(List.of())), applied.effects())
+                : applied;
     }
 
     private Applied<TransactionOutcome> addBranch(

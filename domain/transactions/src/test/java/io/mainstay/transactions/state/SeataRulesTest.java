@@ -110,6 +110,17 @@ class SeataRulesTest {
     }
 
     @Test
+    void repliesToBranchChangesOmitTheBranches() {
+        apply(new Prepare(draft(TransactionMode.XA)));
+        Done added = (Done) apply(new AddBranch("g", branch("1", "TCC")));
+        Done updated = (Done) apply(new UpdateBranch("g", "1", "new"));
+
+        assertThat(added.transaction().branches()).isEmpty();
+        assertThat(updated.transaction().branches()).isEmpty();
+        assertThat(transaction().branches()).hasSize(1);
+    }
+
+    @Test
     void theKindFollowsTheBranches() {
         apply(new Prepare(draft(TransactionMode.XA)));
         assertThat(TransactionKind.of(transaction())).isEqualTo(TransactionKind.AT);
