@@ -161,6 +161,11 @@ public final class BackupCommand extends AdminCommand {
         response.put("node", download.head.node());
         response.put("made", download.head.createdAt());
         response.put("version", download.head.version());
+        if (!download.head.warning().isEmpty()) {
+            response.put("warning", download.head.warning());
+            err().println("mainstay: " + download.head.warning());
+            err().flush();
+        }
         printResult(
                 response,
                 "Wrote %s: backup of %s as of %s (%,d KB)."

@@ -16,6 +16,7 @@ import java.util.Map;
 /// @param bytes the approximate disk space that a restore needs
 /// @param singleVoter whether the node was the only voter. Earlier releases backed up only such
 ///     nodes, and omit this field
+/// @param warning names the data that the backup lacks; empty if there is none
 public record BackupHeader(
         String createdAt,
         String node,
@@ -23,7 +24,8 @@ public record BackupHeader(
         String cluster,
         int segmentBytes,
         long bytes,
-        boolean singleVoter) {
+        boolean singleVoter,
+        String warning) {
 
     public ByteBuffer encode() {
         Map<String, Object> fields = new LinkedHashMap<>();
@@ -34,6 +36,9 @@ public record BackupHeader(
         fields.put("segment-bytes", segmentBytes);
         fields.put("bytes", bytes);
         fields.put("alone", singleVoter);
+        if (!warning.isEmpty()) {
+            fields.put("warning", warning);
+        }
         StringBuilder text = new StringBuilder();
         fields.forEach(
                 (name, value) ->
@@ -62,7 +67,8 @@ public record BackupHeader(
                     requireField(fields, "cluster"),
                     Integer.parseInt(requireField(fields, "segment-bytes")),
                     Long.parseLong(requireField(fields, "bytes")),
-                    !"false".equals(fields.get("alone")));
+                    !"false".equals(fields.get("alone")),
+                    fields.getOrDefault("warning", ""));
         } catch (NumberFormatException e) {
             throw new IOException("Invalid backup header: " + e.getMessage(), e);
         }

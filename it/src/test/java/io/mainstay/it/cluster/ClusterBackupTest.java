@@ -56,6 +56,7 @@ class ClusterBackupTest {
     private void assertWhole(String home, Progress acknowledged) throws Exception {
         try (EmbeddedNode node = EmbeddedNode.start(directory.resolve(home))) {
             CrossGroupLoad.assertWhole(node, acknowledged);
+            QueueBacklog.consumeAllAt(node);
         }
     }
 
@@ -68,6 +69,7 @@ class ClusterBackupTest {
         List<Backup> backups = new ArrayList<>();
         try (var cluster = TestCluster.embedded(directory, 5)) {
             cluster.awaitBalanced();
+            new QueueBacklog(cluster.node(1).amqpPort()).close();
             try (CrossGroupLoad load = new CrossGroupLoad(cluster.node(5))) {
                 Progress beforeJoin = load.advance();
                 Path scheduled = directory.resolve("scheduled");
@@ -102,6 +104,7 @@ class ClusterBackupTest {
             grown.awaitBalanced();
             assertThat(grown.voters("1")).hasSize(3);
             CrossGroupLoad.assertWhole(grown.node(3), backups.getFirst().acknowledged);
+            QueueBacklog.consumeAllAt(grown.node(2));
         }
     }
 
@@ -119,6 +122,7 @@ class ClusterBackupTest {
         int lostNode;
         try (var cluster = TestCluster.embedded(directory, 5)) {
             cluster.awaitBalanced();
+            new QueueBacklog(cluster.node(1).amqpPort()).close();
             CrossGroupLoad load = new CrossGroupLoad(cluster.node(5));
             try (load) {
                 load.advance();
@@ -178,6 +182,7 @@ class ClusterBackupTest {
         Backup backup;
         try (EmbeddedNode node = EmbeddedNode.start(directory.resolve("alone"));
                 CrossGroupLoad load = new CrossGroupLoad(node)) {
+            new QueueBacklog(node.amqpPort()).close();
             backup = backUp(node, "alone.backup", load.advance());
         }
         restore(backup, "copy");

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,8 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
 /// Tests the permanent loss of two of three machines. The third continues alone with the state it
-/// has, and rejects the other two if they return. Also restores a backup of the whole cluster to a
-/// single node.
+/// has, and rejects the other two if they return. Also restores a backup, taken while one node was
+/// down, to a single node.
 @EnabledIfSystemProperty(named = "mainstay.long", matches = "true")
 class MajorityLostTest {
 
@@ -69,9 +68,6 @@ class MajorityLostTest {
                 Conditions.await("some services", TIMEOUT, () -> load.registered().size() > 5);
                 registered = load.registered();
             }
-            String backup = directory.resolve("all.backup").toString();
-            CliRunner.Result made = run("backup", backup, "--server", one.httpUrl());
-            assertThat(made.exitCode()).as(made.toString()).isZero();
             awaitRegistered(two, registered);
             publish(three);
             // Two nodes are enough for a confirm, so the third may lag briefly.
@@ -82,6 +78,9 @@ class MajorityLostTest {
                             !BEHIND.matcher(TestHttp.get(one.httpUrl() + "/api/v1/cluster").body())
                                     .find());
             one.kill();
+            String backup = directory.resolve("all.backup").toString();
+            CliRunner.Result made = run("backup", backup, "--server", three.httpUrl());
+            assertThat(made.exitCode()).as(made.toString()).isZero();
             three.kill();
             assertThat(run("cluster", "recover", "--data", data("two"), "--yes").err())
                     .contains("stop it first");
@@ -164,13 +163,13 @@ class MajorityLostTest {
         return node.process().log();
     }
 
-    private void assertRestores(String backup, List<String> registered)
-            throws IOException, InterruptedException {
+    private void assertRestores(String backup, List<String> registered) throws Exception {
         CliRunner.Result restored =
                 new CliRunner(directory).run(Map.of(), "restore", backup, "--data", data("copy"));
         assertThat(restored.exitCode()).as(restored.toString()).isZero();
         try (NodeProcess copy = NodeProcess.start(directory.resolve("copy"))) {
             awaitRegistered(copy, registered);
+            assertThat(readyCount(copy)).isEqualTo(MESSAGES);
             assertThat(TestHttp.get(copy.httpUrl() + "/api/v1/cluster").body())
                     .contains("One node: its data is lost if its machine fails");
         }

@@ -8,6 +8,7 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.MessageProperties;
 
 import io.mainstay.testkit.Conditions;
+import io.mainstay.testkit.TestNode;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -26,16 +27,31 @@ final class QueueBacklog implements AutoCloseable {
     private final Connection connection;
     private final Channel channel;
 
-    /// Publishes the backlog and returns when all messages are confirmed.
-    QueueBacklog(int port) throws Exception {
+    private static Connection connect(int port) throws Exception {
         ConnectionFactory factory = new ConnectionFactory();
         factory.setHost("127.0.0.1");
         factory.setPort(port);
         factory.setHandshakeTimeout((int) TIMEOUT.toMillis());
         factory.setChannelRpcTimeout((int) TIMEOUT.toMillis());
         factory.setAutomaticRecoveryEnabled(false);
-        connection = factory.newConnection();
-        channel = connection.createChannel();
+        return factory.newConnection();
+    }
+
+    /// Runs [#consumeAll] at a node that has the backlog of another cluster.
+    static void consumeAllAt(TestNode node) throws Exception {
+        try (QueueBacklog restored = new QueueBacklog(connect(node.amqpPort()))) {
+            restored.consumeAll();
+        }
+    }
+
+    private QueueBacklog(Connection connection) throws IOException {
+        this.connection = connection;
+        this.channel = connection.createChannel();
+    }
+
+    /// Publishes the backlog and returns when all messages are confirmed.
+    QueueBacklog(int port) throws Exception {
+        this(connect(port));
         channel.confirmSelect();
 
         for (int queue = 0; queue < QUEUES; queue++) {

@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
+import com.rabbitmq.client.MessageProperties;
 
 import io.mainstay.cli.CliJson;
 import io.mainstay.it.CliRunner;
+import io.mainstay.it.EmbeddedNode;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.JavaProcess;
@@ -57,9 +59,7 @@ class UpgradeFromReleaseTest {
     @Test
     void dataSpreadsOverAllNodesAfterFinalize() throws Exception {
         try (TestCluster<NodeProcess> cluster = startReleased(3)) {
-            cluster.awaitStatus(
-                    "three data nodes",
-                    status -> perNode(status, "queueVotes").equals(List.of(8L, 8L, 8L)));
+            awaitThreeDataNodes(cluster);
             cluster.growTo(5);
             upgrade(cluster, 1);
             try (Admin admin =
@@ -157,9 +157,7 @@ class UpgradeFromReleaseTest {
     @Test
     void queuesWorkAcrossReleasesAndKeepTheirReplicationFactors() throws Exception {
         try (TestCluster<NodeProcess> cluster = startReleased(3)) {
-            cluster.awaitStatus(
-                    "three data nodes",
-                    status -> perNode(status, "queueVotes").equals(List.of(8L, 8L, 8L)));
+            awaitThreeDataNodes(cluster);
             upgrade(cluster, 1);
             try (Connection upgraded = QueueFlow.connect(cluster.node(1))) {
                 upgraded.createChannel().queueDeclare("checks", true, false, false, null);
@@ -192,6 +190,71 @@ class UpgradeFromReleaseTest {
         }
         flows.forEach(QueueFlow::assertRoundTrip);
         return flows;
+    }
+
+    private static void awaitThreeDataNodes(TestCluster<NodeProcess> cluster) {
+        cluster.awaitStatus(
+                "three data nodes",
+                status -> perNode(status, "queueVotes").equals(List.of(8L, 8L, 8L)));
+    }
+
+    @Test
+    void backupsBeforeAndAfterFinalizeNameTheQueuesThatTheyLack() throws Exception {
+        try (TestCluster<NodeProcess> cluster = startReleased(3)) {
+            awaitThreeDataNodes(cluster);
+            new QueueBacklog(cluster.node(1).amqpPort()).close();
+            fillSingleReplicaQueue(cluster.node(2), "kept");
+            fillSingleReplicaQueue(cluster.node(3), "omitted");
+            upgrade(cluster, 2);
+            assertBackupRestores(cluster.node(2), "mixed");
+
+            upgrade(cluster, 1);
+            upgrade(cluster, 3);
+            Conditions.await(
+                    "finalize",
+                    Workload.DEADLINE,
+                    () -> cluster.tryCli("finalize").exitCode() == 0);
+            assertBackupRestores(cluster.node(2), "finalized");
+        }
+    }
+
+    private static void fillSingleReplicaQueue(NodeProcess node, String name) throws Exception {
+        try (var connection = CrossGroupLoad.connect(node);
+                var channel = connection.createChannel()) {
+            channel.queueDeclare(
+                    name,
+                    true,
+                    false,
+                    false,
+                    Map.of(
+                            "x-queue-type",
+                            "quorum",
+                            "x-quorum-initial-group-size",
+                            1,
+                            "x-queue-leader-locator",
+                            "client-local"));
+            channel.confirmSelect();
+            channel.basicPublish("", name, MessageProperties.MINIMAL_PERSISTENT_BASIC, new byte[1]);
+            channel.waitForConfirmsOrDie(Workload.DEADLINE.toMillis());
+        }
+    }
+
+    private void assertBackupRestores(NodeProcess source, String name) throws Exception {
+        Path home = directory.resolve(name);
+        String file = home + ".backup";
+        CliRunner cli = new CliRunner(directory);
+        for (CliRunner.Result result :
+                List.of(
+                        cli.run(Map.of(), "backup", file, "--server", source.httpUrl()),
+                        cli.run(Map.of(), "restore", file, "--data", home + "/data"))) {
+            assertThat(result.exitCode()).as(result.toString()).isZero();
+            assertThat(result.err()).contains("queue omitted on n3").doesNotContain("kept");
+        }
+        try (EmbeddedNode copy = EmbeddedNode.start(home);
+                var connection = CrossGroupLoad.connect(copy)) {
+            QueueBacklog.consumeAllAt(copy);
+            assertThat(connection.createChannel().basicGet("kept", true)).isNotNull();
+        }
     }
 
     private static void upgrade(TestCluster<NodeProcess> cluster, int node) {

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
@@ -119,7 +120,7 @@ final class TicketWorkload implements SimWorkload {
         service.start(runtime);
         callLeaders(host, runtime.leaderCalls());
         if (takesCuts) {
-            takeCuts(host, new ConsistentCut(runtime, rpc, new CommitGate(), host.platform()));
+            takeCuts(host, runtime, rpc);
         }
         watchLifecycles(service);
         host.every(
@@ -139,7 +140,12 @@ final class TicketWorkload implements SimWorkload {
         return this;
     }
 
-    private void takeCuts(SimHost host, ConsistentCut cut) {
+    private void takeCuts(SimHost host, ServiceRuntime runtime, PeerRpc rpc) {
+        CommitGate gate = new CommitGate();
+        ConsistentCut cut = new ConsistentCut(runtime, rpc, gate, host.platform());
+        AtomicBoolean hasAbandoned = new AtomicBoolean();
+        // The gate must reopen after the abandoned cut, and a write must succeed.
+        pending.merge(host, 2, Integer::sum);
         host.every(
                 (300 + host.random().nextInt(300)) * MS,
                 () -> {
@@ -148,8 +154,32 @@ final class TicketWorkload implements SimWorkload {
                         var _ =
                                 cut.take(GroupKind.DATA.ids(GROUPS), List.of(host.node()))
                                         .thenAccept(receiver);
+                    } else if (!hasAbandoned.getAndSet(true)) {
+                        abandonCut(host, runtime.leaderCalls(), rpc, gate);
                     }
                 });
+    }
+
+    /// Holds commits and pauses appends without ever ending that, like a node that dies in a cut.
+    private void abandonCut(SimHost host, LeaderCalls leaders, PeerRpc rpc, CommitGate gate) {
+        rpc.call(host.node(), ConsistentCut.GATE, new ConsistentCut.GateRequest(0, true), _ -> {});
+        check(!gate.tryEnter(() -> pending.merge(host, -1, Integer::sum)), "a held gate is open");
+        leaders.callIdempotent(1, ConsistentCut.MARK, true, _ -> writeUntilApplied(host));
+    }
+
+    private void writeUntilApplied(SimHost host) {
+        services.get(host)
+                .write(
+                        1,
+                        new EncodedCommand(
+                                FormatLevel.FIRST, TicketMachine.NUMBER.write(nextTicket++), false),
+                        result -> {
+                            if (result instanceof Result.Applied) {
+                                pending.merge(host, -1, Integer::sum);
+                            } else {
+                                host.schedule(100 * MS, () -> writeUntilApplied(host));
+                            }
+                        });
     }
 
     private static byte[] filled(long length) {

@@ -19,6 +19,7 @@ import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.kernel.runtime.ConsistentCut;
 import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.platform.Platform;
+import io.mainstay.server.health.GroupContents;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,6 +65,7 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
     private final ServiceRuntime runtime;
     private final GroupDirectory groupDirectory;
     private final DataGroupsMachine dataGroups;
+    private final GroupContents contents;
     private final ConsistentCut cut;
     private final BackupSourceServer server;
     private final AtomicBoolean isWriting = new AtomicBoolean();
@@ -92,6 +94,7 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
         this.runtime = services.get(ServiceRuntime.class);
         this.groupDirectory = services.get(GroupDirectory.class);
         this.dataGroups = services.get(DataGroupsMachine.class);
+        this.contents = GroupContents.of(services);
         this.cut = new ConsistentCut(runtime, rpc, services.get(CommitGate.class), platform);
         this.server = new BackupSourceServer(rpc, platform, ids -> pinLocally(ids, null));
         runtime.every(BackupSourceServer.LEASE_TIME.dividedBy(6), this::renewLeases);
@@ -129,7 +132,11 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
         try {
             Plan plan = prepareWithRetries();
             BackupFrameWriter frames = new BackupFrameWriter(to);
-            frames.write(BackupFrame.Type.HEAD, header(plan.isAlone).encode());
+            BackupHeader header = header(plan.isAlone);
+            if (!header.warning().isEmpty()) {
+                LOG.warn("{}", header.warning());
+            }
+            frames.write(BackupFrame.Type.HEAD, header.encode());
             try {
                 for (BackupSource source : sources) {
                     source.writeTo(frames, plan.ends);
@@ -186,6 +193,11 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
             all.removeIf(id -> groups.group(id).status().role() == RaftGroup.Role.FENCED);
             ends = takeCut(all);
         } else if (groupDirectory.isShared()) {
+            // A snapshot that arrives after the cut would lack the payloads released since.
+            BackupWaits.catchUp(
+                    groups.hosted().stream()
+                            .filter(group -> all.contains(group.id()) && runtime.isServing(group))
+                            .toList());
             ends = takeCut(all);
             BackupWaits.catchUp(List.of(groups.meta()));
         } else {
@@ -260,7 +272,30 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
                 groups.clusterId(),
                 sources.stream().mapToInt(each -> each.size().segmentBytes()).max().orElseThrow(),
                 sources.stream().mapToLong(each -> each.size().bytes()).sum(),
-                isAlone);
+                isAlone,
+                describeOmittedQueues());
+    }
+
+    /// A restored node can host only its own `single` group.
+    private String describeOmittedQueues() {
+        List<String> omitted =
+                rpc.transport().others().stream()
+                        .sorted()
+                        .flatMap(
+                                other ->
+                                        contents.pinnedTo(other).stream()
+                                                .map(
+                                                        queue ->
+                                                                queue
+                                                                        + " on "
+                                                                        + rpc.transport()
+                                                                                .displayName(
+                                                                                        other)))
+                        .toList();
+        return omitted.isEmpty()
+                ? ""
+                : "The backup lacks the single-replica queues that were declared on other nodes before 0.3.0: %s. Only backups taken at those nodes contain them"
+                        .formatted(GroupContents.abbreviate(omitted));
     }
 
     @Override

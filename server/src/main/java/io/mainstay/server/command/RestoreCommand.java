@@ -148,6 +148,9 @@ public final class RestoreCommand implements Callable<Integer> {
         fields.put("made", header.createdAt());
         fields.put("version", header.version());
         fields.put("cluster", header.cluster());
+        if (!header.warning().isEmpty()) {
+            fields.put("warning", header.warning());
+        }
         return fields;
     }
 
@@ -158,6 +161,10 @@ public final class RestoreCommand implements Callable<Integer> {
                     .getOut()
                     .println(format == OutputFormat.JSON ? CliJson.write(fields) : message);
             present.commandLine().getOut().flush();
+            if (fields.get("warning") instanceof String warning) {
+                present.commandLine().getErr().println("mainstay: " + warning);
+                present.commandLine().getErr().flush();
+            }
         }
     }
 }

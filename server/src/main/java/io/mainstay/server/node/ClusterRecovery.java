@@ -88,7 +88,8 @@ public final class ClusterRecovery {
                         .mapToInt(each -> each.journal().segmentBytes())
                         .max()
                         .orElseThrow();
-        BackupHeader header = new BackupHeader("", "", "", "", segmentBytes, segmentBytes, false);
+        BackupHeader header =
+                new BackupHeader("", "", "", "", segmentBytes, segmentBytes, false, "");
         BackupRestorer.restoreInto(
                 config.dataDir(), header, frames -> export(config, plan, frames), "The recovery");
         ClusterDirectory.detachFromCluster(RealPlatform.at(config.dataDir()).disk());

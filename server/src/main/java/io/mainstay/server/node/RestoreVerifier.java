@@ -77,6 +77,8 @@ public final class RestoreVerifier {
     public static Contents verify(NodeConfig config) throws IOException {
         try (NodeCore core = NodeCore.open(config)) {
             SnapshotLoadPolicy.requireLoaded(core.groups());
+            // The removal of a member deletes the queues in its `single` group.
+            Map<Integer, List<String>> names = namesByGroup(core.services());
             removeOldMembers(core);
             NodeServices services = core.services();
             ServiceRegistry registry = services.get(ServiceRegistry.class);
@@ -97,7 +99,7 @@ public final class RestoreVerifier {
                     services.get(TopicNamespaces.class).topicCount(),
                     transactions.stats().open(),
                     transactions.jobs().totalCount().join().intValue(),
-                    namesByGroup(services));
+                    names);
         }
     }
 

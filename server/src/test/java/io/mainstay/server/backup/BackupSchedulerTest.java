@@ -56,7 +56,8 @@ class BackupSchedulerTest {
         BackupFrameWriter frames = new BackupFrameWriter(to);
         frames.write(
                 BackupFrame.Type.HEAD,
-                new BackupHeader(now.toString(), "node/1", "0", "c", 1 << 24, 0, true).encode());
+                new BackupHeader(now.toString(), "node/1", "0", "c", 1 << 24, 0, true, "")
+                        .encode());
         if (!truncated) {
             frames.write(BackupFrame.Type.END);
         }
