@@ -11,6 +11,7 @@ import io.mainstay.server.modules.ServerModules;
 import io.mainstay.server.node.ServerNode;
 import io.mainstay.testkit.Conditions;
 import io.mainstay.testkit.ReservedPorts;
+import io.mainstay.testkit.TestHttp;
 
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -82,6 +83,8 @@ class TopicFailoverTest {
         ServerModules.MAINSTAY.heads().stream()
                 .flatMap(head -> head.ports().stream())
                 .forEach(port -> all.put(port.id() + ".enabled", "false"));
+        all.put("http.enabled", "true");
+        all.put("http.port", "0");
         all.put("kafka.enabled", "true");
         all.put("kafka.port", "0");
         all.put("amqp.enabled", "true");
@@ -98,6 +101,18 @@ class TopicFailoverTest {
             for (Future<ServerNode> node : starts.invokeAll(three)) {
                 nodes.add(node.get());
             }
+        }
+    }
+
+    /// New partitions get different leaders only once the leaders of the raft groups have spread.
+    private void awaitBalanced() {
+        for (ServerNode node : nodes) {
+            String url =
+                    URI.create(node.addresses().get("http")).resolve("/api/v1/cluster").toString();
+            Conditions.await(
+                    "a balanced cluster",
+                    TIMEOUT,
+                    () -> TestHttp.get(url).body().contains("\"balanced\":true"));
         }
     }
 
@@ -315,6 +330,7 @@ class TopicFailoverTest {
                     "three brokers",
                     TIMEOUT,
                     () -> admin.describeCluster().nodes().get().size() == nodes.size());
+            awaitBalanced();
             create(admin, TOPIC, PARTITIONS);
             Conditions.await(
                     "three copies",

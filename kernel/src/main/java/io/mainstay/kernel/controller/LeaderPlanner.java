@@ -96,11 +96,29 @@ final class LeaderPlanner {
 
     /// Evens out the leaders of each pool, and then their totals.
     void evenOut() {
+        model.groups.forEach(this::tryRoundRobin);
         boolean changed = true;
         while (changed) {
             changed = false;
             for (int pool = 0; pool < ClusterModel.POOLS; pool++) {
                 changed |= unloadEach(pool);
+            }
+        }
+    }
+
+    /// Prefers transfers that give adjacent groups different leaders. The partitions of a topic that
+    /// was created on a single node are in adjacent groups.
+    private void tryRoundRobin(Group group) {
+        List<Host> hosts =
+                candidates(group).stream().sorted(Comparator.comparingInt(Host::id)).toList();
+        for (Host from : hosts) {
+            if (from.id() == group.leader && mayLead(from)) {
+                Host to = hosts.get((group.intent.id() - 1) % hosts.size());
+                if (improves(from, to, group.pool)) {
+                    count(from, group.pool, -1);
+                    assign(group, to);
+                }
+                return;
             }
         }
     }

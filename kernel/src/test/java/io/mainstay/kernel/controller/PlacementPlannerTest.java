@@ -60,6 +60,13 @@ class PlacementPlannerTest {
         assertThat(spread(three, node -> group -> group.leader() == node)).isEqualTo(1);
     }
 
+    @Test
+    void adjacentGroupsOfAGrownNodeGetDifferentLeaders() {
+        assertThat(cluster(1).growTo(3, 1).converge().groups())
+                .extracting(DataGroup::leader)
+                .containsExactly(1, 2, 3, 1, 2, 3, 1, 2);
+    }
+
     /// Twelve of the 24 replicas must move each way, whether the nodes come at once or one by one.
     @Test
     void growingToSixAndBackCopiesLittleMoreThanNecessary() {
