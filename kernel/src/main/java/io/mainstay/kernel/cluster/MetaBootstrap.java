@@ -8,6 +8,7 @@ import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.placement.DataGroupCommand;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// Writes the initial [Placement], which maps services and queues to raft groups, to the metadata
@@ -41,7 +42,7 @@ public final class MetaBootstrap {
             RaftGroup meta, PlacementMachine machine, String release, int minFactor) {
         CompletableFuture<ProposalOutcome> done = new CompletableFuture<>();
         if (machine.isBootstrapped()) {
-            done.complete(new ProposalOutcome.Accepted(0));
+            done.complete(new ProposalOutcome.Applied(0, List.of()));
             return done;
         }
         Placement placement = machine.placement().withLevel(FormatLevel.NEWEST, release);

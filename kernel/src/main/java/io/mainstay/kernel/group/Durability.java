@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.common.Check;
 import io.mainstay.common.NumberedEnum;
 
 /// The point at which a proposal is acknowledged. Raft's own messages follow the
@@ -8,9 +9,9 @@ import io.mainstay.common.NumberedEnum;
 public enum Durability implements NumberedEnum {
     /// Committed on a synced majority and applied. The proposer gets the state machine's replies.
     QUORUM_FSYNC(0),
-    /// Received by a majority. Only for publishes; completes with [ProposalOutcome.Accepted].
+    /// Reserved: the peer format of 0.2.0 has this number, but no release proposes with it.
     QUORUM_MEMORY(1),
-    /// Synced by the leader. Only for publishes; completes with [ProposalOutcome.Accepted].
+    /// Reserved, like [#QUORUM_MEMORY].
     LEADER_FSYNC(2),
     /// Appended by the leader, written to its page cache and applied. This requires a sole voter,
     /// where the entry waits only for earlier entries of other levels. With more voters it equals
@@ -32,5 +33,14 @@ public enum Durability implements NumberedEnum {
     /// Whether an entry of this level waits for a sync of the journal before it is applied.
     public boolean requiresSyncBeforeApply() {
         return this != LEADER_MEMORY;
+    }
+
+    /// Returns this level, which must not be a reserved one.
+    Durability requireSupported() {
+        Check.that(
+                this == QUORUM_FSYNC || this == LEADER_MEMORY,
+                "durability %s is not supported",
+                this);
+        return this;
     }
 }

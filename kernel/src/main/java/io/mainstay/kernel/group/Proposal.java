@@ -57,7 +57,7 @@ public final class Proposal {
 
     /// @param expectedBytes the expected size of all commands; a good estimate avoids copies
     public Proposal(Durability durability, Completion completion, int expectedBytes) {
-        this.durability = durability;
+        this.durability = durability.requireSupported();
         this.completion = completion;
         this.commands =
                 ByteBuffer.allocate(
@@ -75,7 +75,7 @@ public final class Proposal {
                 buffer.capacity() <= MAX_BUFFER_BYTES,
                 "a proposal buffer of %d bytes exceeds the limit",
                 buffer.capacity());
-        this.durability = durability;
+        this.durability = durability.requireSupported();
         this.completion = completion;
         this.commands = buffer.clear().position(LogEntryCodec.HEADER_BYTES);
     }
@@ -190,7 +190,7 @@ public final class Proposal {
 
     /// Changes the durability level.
     public void durability(Durability newDurability) {
-        durability = newDurability;
+        durability = newDurability.requireSupported();
     }
 
     public Completion completion() {

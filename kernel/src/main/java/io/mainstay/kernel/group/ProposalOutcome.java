@@ -12,8 +12,7 @@ public sealed interface ProposalOutcome {
     /// @param offset the raft offset of the entry
     record Applied(long offset, List<Object> replies) implements ProposalOutcome {}
 
-    /// Durable at the requested level, which is below [Durability#QUORUM_FSYNC]; possibly not
-    /// applied yet.
+    /// Reserved: the peer format of 0.2.0 has this outcome, but no proposal completes with it.
     record Accepted(long offset) implements ProposalOutcome {}
 
     /// Definitely not in the log, and never will be; a retry is safe.

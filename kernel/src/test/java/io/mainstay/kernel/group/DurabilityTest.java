@@ -1,8 +1,8 @@
 package io.mainstay.kernel.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mainstay.kernel.group.ProposalOutcome.Accepted;
 import io.mainstay.kernel.group.ProposalOutcome.Applied;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.platform.sim.SimDisk;
@@ -31,31 +31,10 @@ class DurabilityTest {
         node = new SteppedNode();
     }
 
-    private static boolean isSynced(Durability level) {
-        return switch (level) {
-            case QUORUM_FSYNC, LEADER_FSYNC -> true;
-            case QUORUM_MEMORY, LEADER_MEMORY -> false;
-        };
-    }
-
-    private static boolean isApplied(Durability level) {
-        return switch (level) {
-            case QUORUM_FSYNC, LEADER_MEMORY -> true;
-            case LEADER_FSYNC, QUORUM_MEMORY -> false;
-        };
-    }
-
-    @Test
-    void quorumMemoryIsAcknowledgedBeforeAnySync() {
-        CompletableFuture<ProposalOutcome> told = node.propose(1, Durability.QUORUM_MEMORY, 7);
-        node.groups.scheduler.drive();
-        assertThat(told).isCompletedWithValueMatching(Accepted.class::isInstance);
-        assertThat(node.journal.synced()).isLessThan(node.journal.end());
-        node.groups.scheduler.applyIteration();
-        assertThat(node.machines.get(1).publishedCount).isZero();
-        node.settle();
-        assertThat(node.machines.get(1).publishedCount).isEqualTo(1);
-        assertThat(told.join()).isInstanceOf(Accepted.class);
+    @ParameterizedTest
+    @EnumSource(names = {"QUORUM_MEMORY", "LEADER_FSYNC"})
+    void reservedLevelIsRejectedByName(Durability level) {
+        assertThatThrownBy(() -> node.propose(1, level, 7)).hasMessageContaining(level.name());
     }
 
     @Test
@@ -127,9 +106,9 @@ class DurabilityTest {
     }
 
     /// The data is in the page cache at the moment of the acknowledgement, not slightly later.
-    @ParameterizedTest
-    @EnumSource(names = {"QUORUM_MEMORY", "LEADER_MEMORY"})
-    void crashDuringTheAcknowledgementLosesNothing(Durability level) throws IOException {
+    @Test
+    void crashDuringTheAcknowledgementLosesNothing() throws IOException {
+        Durability level = Durability.LEADER_MEMORY;
         List<SimDisk> disks = new ArrayList<>();
         Proposal proposal = new Proposal(level, outcome -> disks.add(node.disk.copy()));
         proposal.add(MachineId.PROBE, 1, ByteBuffer.allocate(8));
@@ -138,17 +117,6 @@ class DurabilityTest {
         node.groups.scheduler.applyIteration();
         SteppedNode next = new SteppedNode(disks.getFirst(), new JournalConfig(64 << 10, 0), 7);
         assertThat(next.machines.get(1).publishedCount).isEqualTo(1);
-    }
-
-    @Test
-    void leaderFsyncIsAcknowledgedOnlyAfterTheSync() {
-        CompletableFuture<ProposalOutcome> told = node.propose(1, Durability.LEADER_FSYNC, 7);
-        node.groups.scheduler.drive();
-        assertThat(told).isNotDone();
-        node.groups.scheduler.syncJournal();
-        node.groups.scheduler.drive();
-        assertThat(told).isCompletedWithValueMatching(Accepted.class::isInstance);
-        assertThat(node.machines.get(1).publishedCount).isZero();
     }
 
     @Test
@@ -170,29 +138,27 @@ class DurabilityTest {
         for (int i = 0; i < COMMANDS; i++) {
             CompletableFuture<ProposalOutcome> told = node.propose(1, level, i);
             node.groups.scheduler.drive();
-            if (isSynced(level)) {
+            if (level.requiresSyncBeforeApply()) {
                 node.groups.scheduler.syncJournal();
                 node.groups.scheduler.drive();
             }
-            if (isApplied(level)) {
-                node.groups.scheduler.applyIteration();
-            }
+            node.groups.scheduler.applyIteration();
             assertThat(told).isDone();
-            assertThat(told.join()).isInstanceOfAny(Accepted.class, Applied.class);
+            assertThat(told.join()).isInstanceOf(Applied.class);
         }
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"QUORUM_FSYNC", "LEADER_MEMORY"})
     void processCrashLosesNoAcknowledgedWrite(Durability level) throws IOException {
         proposeUntilAcknowledged(level);
         node.kill();
         assertThat(node.machines.get(1).publishedCount).isEqualTo(COMMANDS);
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"QUORUM_FSYNC", "LEADER_FSYNC"})
-    void powerFailureLosesNoSyncedWrite(Durability level) throws IOException {
+    @Test
+    void powerFailureLosesNoSyncedWrite() throws IOException {
+        Durability level = Durability.QUORUM_FSYNC;
         for (int seed = 1; seed <= SEEDS; seed++) {
             long before = node.machines.get(1).publishedCount;
             proposeUntilAcknowledged(level);
@@ -207,9 +173,9 @@ class DurabilityTest {
     }
 
     /// This also covers an operating system crash, which loses the page cache.
-    @ParameterizedTest
-    @EnumSource(names = {"QUORUM_MEMORY", "LEADER_MEMORY"})
-    void powerFailureMayLoseOnlyTheLastMemoryWrites(Durability level) throws IOException {
+    @Test
+    void powerFailureMayLoseOnlyTheLastMemoryWrites() throws IOException {
+        Durability level = Durability.LEADER_MEMORY;
         boolean lost = false;
         for (int seed = 1; seed <= SEEDS; seed++) {
             long before = node.machines.get(1).publishedCount;
@@ -235,7 +201,7 @@ class DurabilityTest {
     /// A sole voter has one disk: nothing is left, and the node does not reuse its old identity.
     @Test
     void lostDiskLosesEverythingAndChangesTheNodeIdentity() throws IOException {
-        for (Durability level : Durability.values()) {
+        for (Durability level : List.of(Durability.QUORUM_FSYNC, Durability.LEADER_MEMORY)) {
             proposeUntilAcknowledged(level);
         }
         SteppedNode other =
@@ -249,16 +215,17 @@ class DurabilityTest {
         List<CompletableFuture<ProposalOutcome>> synced = new ArrayList<>();
         List<CompletableFuture<ProposalOutcome>> inMemory = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
-            synced.add(node.propose(1, Durability.LEADER_FSYNC, i));
-            inMemory.add(node.propose(1, Durability.QUORUM_MEMORY, i));
+            synced.add(node.propose(1, Durability.QUORUM_FSYNC, i));
+            inMemory.add(node.propose(2, Durability.LEADER_MEMORY, i));
         }
         node.groups.scheduler.drive();
+        node.groups.scheduler.applyIteration();
         assertThat(inMemory).allMatch(CompletableFuture::isDone);
         assertThat(synced).noneMatch(CompletableFuture::isDone);
         assertThat(node.groups.group(1).status().bytesUnderWay()).isPositive();
         node.settle();
         assertThat(synced).allMatch(CompletableFuture::isDone);
-        assertThat(node.machines.get(1).publishedCount).isEqualTo(20);
+        assertThat(node.machines.get(1).publishedCount).isEqualTo(10);
         assertThat(node.groups.group(1).status().bytesUnderWay()).isZero();
     }
 
@@ -270,9 +237,9 @@ class DurabilityTest {
             CompletableFuture<ProposalOutcome> told = new CompletableFuture<>();
             node.groups
                     .group(1)
-                    .propose(SteppedNode.proposal(Durability.QUORUM_MEMORY, told, i, 60_000));
+                    .propose(SteppedNode.proposal(Durability.LEADER_MEMORY, told, i, 60_000));
             node.groups.scheduler.drive();
-            if (told.join() instanceof ProposalOutcome.Rejected full) {
+            if (told.getNow(null) instanceof ProposalOutcome.Rejected full) {
                 rejected = full;
             }
         }
@@ -285,24 +252,26 @@ class DurabilityTest {
         CompletableFuture<ProposalOutcome> freed = new CompletableFuture<>();
         node.groups
                 .group(1)
-                .proposeFreeing(SteppedNode.proposal(Durability.LEADER_FSYNC, freed, 400, 60_000));
+                .proposeFreeing(SteppedNode.proposal(Durability.QUORUM_FSYNC, freed, 400, 60_000));
         node.settle();
-        assertThat(freed.join()).isInstanceOf(Accepted.class);
+        assertThat(freed.join()).isInstanceOf(Applied.class);
         assertThat(node.groups.group(1).status().bytesUnderWay()).isZero();
     }
 
     @Test
     void fencingCompletesNoProposalTwice() {
-        CompletableFuture<ProposalOutcome> inMemory = node.propose(1, Durability.QUORUM_MEMORY, 1);
-        CompletableFuture<ProposalOutcome> synced = node.propose(1, Durability.LEADER_FSYNC, 2);
+        CompletableFuture<ProposalOutcome> inMemory = node.propose(1, Durability.LEADER_MEMORY, 1);
+        CompletableFuture<ProposalOutcome> synced = node.propose(1, Durability.QUORUM_FSYNC, 2);
         node.groups.scheduler.drive();
+        node.groups.scheduler.drive();
+        node.groups.scheduler.applyIteration();
         assertThat(inMemory).isDone();
         node.machines.get(1).faultInjector.arm(FaultInjector.Part.APPLY);
         node.groups.scheduler.syncJournal();
         node.groups.scheduler.applyIteration();
         node.settle();
-        assertThat(inMemory.join()).isInstanceOf(Accepted.class);
-        assertThat(synced.join()).isInstanceOfAny(Accepted.class, ProposalOutcome.Unknown.class);
+        assertThat(inMemory.join()).isInstanceOf(Applied.class);
+        assertThat(synced.join()).isInstanceOfAny(Applied.class, ProposalOutcome.Unknown.class);
         assertThat(node.groups.group(1).status().bytesUnderWay()).isZero();
     }
 }

@@ -28,18 +28,14 @@ class ProcessKillTest {
     @TempDir Path directory;
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"QUORUM_FSYNC", "LEADER_MEMORY"})
     void killedProcessLosesNoAcknowledgedWrite(Durability level) throws Exception {
         SplittableRandom random = new SplittableRandom(level.ordinal());
-        String word =
-                switch (level) {
-                    case QUORUM_FSYNC, LEADER_MEMORY -> "Applied";
-                    case QUORUM_MEMORY, LEADER_FSYNC -> "Accepted";
-                };
+
         long answered = 0;
         for (int round = 0; round < ROUNDS; round++) {
             List<String> lines = outcomesUntilKilled(level, 200 + random.nextInt(3_000));
-            assertThat(lines).allMatch(word::equals);
+            assertThat(lines).allMatch("Applied"::equals);
             answered += lines.size();
             assertThat(survivingCommands()).isGreaterThanOrEqualTo(answered);
         }
@@ -65,7 +61,7 @@ class ProcessKillTest {
         try (BufferedReader out = process.inputReader()) {
             for (String line = out.readLine(); line != null; line = out.readLine()) {
                 // The process logs to the same stream.
-                if (line.matches("Applied|Accepted|Rejected|Unknown")) {
+                if (line.matches("Applied|Rejected|Unknown")) {
                     lines.add(line);
                 }
                 if (lines.size() == wanted) {

@@ -16,7 +16,6 @@ public final class SimChecker {
     public static final class Counts {
         long proposals;
         public long acknowledged;
-        long accepted;
         long remembered;
         long unknown;
         long voterChanges;
@@ -43,7 +42,6 @@ public final class SimChecker {
         void add(Counts other) {
             proposals += other.proposals;
             acknowledged += other.acknowledged;
-            accepted += other.accepted;
             remembered += other.remembered;
             unknown += other.unknown;
             voterChanges += other.voterChanges;
@@ -70,11 +68,10 @@ public final class SimChecker {
 
         @Override
         public String toString() {
-            return "%,d commands acknowledged, %,d in memory and %,d accepted of %,d (%,d unknown), %,d submitted (%,d unknown), %,d reads served of %,d, %,d frames, %,d kills, %,d power cuts, %,d elections, %,d snapshots, %,d installed with %,d pieces, %,d truncations, %,d changes of voters, %,d exceptions thrown in a group, %,d groups rebuilt, %,d bytes of bodies moved"
+            return "%,d commands acknowledged, %,d in memory of %,d (%,d unknown), %,d submitted (%,d unknown), %,d reads served of %,d, %,d frames, %,d kills, %,d power cuts, %,d elections, %,d snapshots, %,d installed with %,d pieces, %,d truncations, %,d changes of voters, %,d exceptions thrown in a group, %,d groups rebuilt, %,d bytes of bodies moved"
                     .formatted(
                             acknowledged,
                             remembered,
-                            accepted,
                             proposals,
                             unknown,
                             submitted,
@@ -219,7 +216,7 @@ public final class SimChecker {
 
     /// Records that a sole voter acknowledged commands as synced. They must be at that offset in
     /// the end.
-    void onSyncAcknowledged(int group, long offset, List<Long> commands) {
+    private void onSyncAcknowledged(int group, long offset, List<Long> commands) {
         for (int i = 0; i < commands.size(); i++) {
             groups.get(group).promised.put(place(offset, i), commands.get(i));
         }

@@ -68,7 +68,7 @@ final class SimClients {
         member.afterStep();
     }
 
-    /// One in eight commands uses a weaker durability than a synced majority.
+    /// Some commands use a weaker durability than a synced majority.
     private Durability level() {
         if (simulation.mix.bootstrapNodes > 0) {
             return Durability.QUORUM_FSYNC;
@@ -76,9 +76,8 @@ final class SimClients {
         if (simulation.mix.memoryShare > 0 && random.nextDouble() < simulation.mix.memoryShare) {
             return Durability.LEADER_MEMORY;
         }
-        Durability[] levels = Durability.values();
-        return random.nextInt(8) == 0
-                ? levels[random.nextInt(levels.length)]
+        return random.nextInt(8) == 0 && random.nextInt(4) == 3
+                ? Durability.LEADER_MEMORY
                 : Durability.QUORUM_FSYNC;
     }
 
@@ -154,10 +153,6 @@ final class SimClients {
             Runnable applied) {
         switch (outcome) {
             case ProposalOutcome.Applied done -> {
-                SimChecker.require(
-                        level == Durability.QUORUM_FSYNC || level == Durability.LEADER_MEMORY,
-                        "applied, asked for %s",
-                        level);
                 assumedLeader = member.id;
                 if (level == Durability.LEADER_MEMORY && simulation.nodes == 1) {
                     checker.onMemoryAcknowledged(group, done.offset(), names);
@@ -174,15 +169,7 @@ final class SimClients {
                 }
             }
             case ProposalOutcome.Unknown unknown -> checker.counts.unknown += names.size();
-            case ProposalOutcome.Accepted accepted -> {
-                SimChecker.require(
-                        level == Durability.LEADER_FSYNC || level == Durability.QUORUM_MEMORY,
-                        "accepted, not applied");
-                checker.counts.accepted += names.size();
-                if (level == Durability.LEADER_FSYNC && simulation.nodes == 1) {
-                    checker.onSyncAcknowledged(group, accepted.offset(), names);
-                }
-            }
+            case ProposalOutcome.Accepted _ -> SimChecker.require(false, "accepted, not applied");
         }
     }
 

@@ -412,10 +412,7 @@ public final class GroupApplier implements RelocationSource, SnapshotSource {
                             + " committed another leader's entry at offset "
                             + offset);
         }
-        return switch (pending.proposal().durability()) {
-            case QUORUM_FSYNC, LEADER_MEMORY -> new ProposalOutcome.Applied(offset, replies);
-            case LEADER_FSYNC, QUORUM_MEMORY -> new ProposalOutcome.Accepted(offset);
-        };
+        return new ProposalOutcome.Applied(offset, replies);
     }
 
     /// Takes a snapshot if one is due; returns true if it took one.

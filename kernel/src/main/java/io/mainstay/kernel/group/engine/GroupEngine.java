@@ -8,7 +8,6 @@ import io.mainstay.kernel.group.log.BatchMemoryPool;
 import io.mainstay.kernel.group.log.JournalStateStore;
 import io.mainstay.kernel.group.log.LargeCommandWriter;
 import io.mainstay.kernel.group.log.LargePayload;
-import io.mainstay.kernel.group.proposal.EarlyAckQueue;
 import io.mainstay.kernel.group.proposal.ProposalAdmission;
 import io.mainstay.kernel.group.snapshot.SnapshotStore;
 import io.mainstay.kernel.group.transport.RaftFrame;
@@ -62,7 +61,6 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
     private final JournalStateStore store;
     private final SnapshotStore snapshots;
     private final WorkSignal applySignal;
-    private final EarlyAckQueue earlyAcks;
     private final ProgressSampler progress = new ProgressSampler();
     private final LargeCommandWriter largeCommandWriter;
     private long nextPollAt;
@@ -108,7 +106,6 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         this.store = store;
         this.snapshots = snapshots;
         this.applySignal = applySignal;
-        this.earlyAcks = new EarlyAckQueue(group, group.proposals.pending());
         this.largeCommandWriter = new LargeCommandWriter(group.largeCommands().chunkBytes());
         this.nextPollAt = group.clock.nanoTime();
         this.nextStatusAt = nextPollAt;
@@ -193,13 +190,11 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         }
     }
 
-    /// Acknowledges proposals and allows entries to be applied if they need only the flush, not a
-    /// sync.
+    /// Allows entries to be applied if they need only the flush, not a sync.
     void onJournalFlushed() {
         if (group.isFenced()) {
             return;
         }
-        earlyAcks.acknowledge();
         if (memoryOnlyEnd > group.proposals.pending().memoryOnlyEnd()
                 && group.log.endOffset().offset() >= memoryOnlyEnd) {
             group.proposals.pending().setMemoryOnlyEnd(memoryOnlyEnd);
@@ -209,10 +204,7 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
 
     /// Whether this engine has work that is blocked on a sync of the journal.
     boolean isWaitingForSync() {
-        return releaseTo >= 0
-                || !pendingSnapshots.isEmpty()
-                || earlyAcks.isWaitingForSync()
-                || peers.channel().isWaitingForSync();
+        return releaseTo >= 0 || !pendingSnapshots.isEmpty() || peers.channel().isWaitingForSync();
     }
 
     /// Whether this group's records should be synced promptly.
@@ -369,7 +361,6 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
         long offset = last - accepted.size() + 1;
         for (Proposal proposal : accepted) {
             group.proposals.pending().add(offset, proposal, term);
-            earlyAcks.add(proposal.durability(), offset, term);
             offset++;
         }
         client.schedulePreparedAppend();

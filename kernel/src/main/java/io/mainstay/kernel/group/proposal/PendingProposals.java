@@ -23,8 +23,7 @@ public final class PendingProposals {
 
     /// @param term the term of the append; an entry of another term at its offset means that the
     ///     proposal is lost
-    /// @param acknowledged whether the proposer already got an early acknowledgement
-    public record Pending(Proposal proposal, int term, boolean acknowledged) {}
+    public record Pending(Proposal proposal, int term) {}
 
     PendingProposals(ProposalTarget group, ProposalQueue queue) {
         this.group = group;
@@ -40,17 +39,12 @@ public final class PendingProposals {
     }
 
     public void add(long offset, Proposal proposal, int term) {
-        byOffset.put(offset, new Pending(proposal, term, false));
+        byOffset.put(offset, new Pending(proposal, term));
     }
 
     /// Removes a proposal. The caller must [#complete] it.
     public @Nullable Pending remove(long offset) {
         return byOffset.remove(offset);
-    }
-
-    boolean has(long offset, int term) {
-        Pending waiting = byOffset.get(offset);
-        return waiting != null && waiting.term == term;
     }
 
     /// Whether all entries of the batch may be applied before they are synced. Entries of an
@@ -70,28 +64,9 @@ public final class PendingProposals {
         return true;
     }
 
-    /// Acknowledges a proposal that has reached its durability level. Its bytes count as pending
-    /// until it is applied, so backpressure also applies to weaker levels.
-    void acknowledgeEarly(long offset) {
-        Pending waiting = byOffset.get(offset);
-        if (waiting != null
-                && !waiting.acknowledged
-                && byOffset.replace(
-                        offset, waiting, new Pending(waiting.proposal, waiting.term, true))) {
-            ProposalOutcome accepted = new ProposalOutcome.Accepted(offset);
-            group.runCallback(
-                    "proposal callback", () -> waiting.proposal.completion().onComplete(accepted));
-        }
-    }
-
-    /// Completes a removed proposal. If it was acknowledged early, this only releases its pending
-    /// bytes.
+    /// Completes a removed proposal.
     public void complete(Pending pending, ProposalOutcome outcome) {
-        if (pending.acknowledged) {
-            queue.release(pending.proposal);
-        } else {
-            queue.complete(pending.proposal, outcome);
-        }
+        queue.complete(pending.proposal, outcome);
     }
 
     /// Completes all proposals as unknown: a later leader may still commit them, and this replica

@@ -131,12 +131,8 @@ public final class ProposalQueue {
 
     /// Releases a proposal's pending bytes and reports its outcome.
     public void complete(Proposal proposal, ProposalOutcome outcome) {
-        release(proposal);
-        group.runCallback("proposal callback", () -> proposal.completion().onComplete(outcome));
-    }
-
-    void release(Proposal proposal) {
         pendingBytes.addAndGet(-proposal.bytes());
+        group.runCallback("proposal callback", () -> proposal.completion().onComplete(outcome));
     }
 
     /// Fails the appended proposals as unknown and the queued ones as rejected. Those of the
