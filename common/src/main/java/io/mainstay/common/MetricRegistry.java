@@ -1,10 +1,13 @@
 package io.mainstay.common;
 
+import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.DoubleSupplier;
 
-/// Registers metrics for `/metrics`. Metrics never contain client-chosen names, so their
-/// cardinality does not grow with the number of clients.
+/// Registers metrics for `/metrics`. Their owners keep the values, and a scrape reads them.
+///
+/// Names that clients choose may be labels only in a [Family], whose number of series is limited.
 public interface MetricRegistry {
 
     /// Registers a gauge, whose value can rise and fall.
@@ -15,7 +18,25 @@ public interface MetricRegistry {
     /// Registers a counter, which only grows while the process runs. See [#gauge].
     void counter(Metric metric, DoubleSupplier value);
 
-    /// @param name dot-separated words, starting with `mainstay.`
+    /// Registers gauges whose label values change while the node runs.
+    void gauges(Metric metric, Family<Number> family);
+
+    /// Registers counters whose label values change while the node runs.
+    void counters(Metric metric, Family<Number> family);
+
+    /// Registers histograms, in seconds.
+    void histograms(Metric metric, Family<LatencyHistogram> family);
+
+    /// The current series of one metric.
+    @FunctionalInterface
+    interface Family<T> {
+
+        /// Passes the labels and the value of each series, in a stable order. Series beyond
+        /// `metrics.max-series` are dropped and counted. Called on any thread; must not block.
+        void collect(BiConsumer<Map<String, String>, T> series);
+    }
+
+    /// @param name dot-separated words, starting with `mainstay.` unless it is another server's name
     /// @param unit `bytes`, `seconds`, or empty for a plain number
     /// @param description the help text, a noun phrase; `ReferencePagesTest` fails for an empty one
     /// @param labels distinguish metrics with the same name
@@ -30,7 +51,9 @@ public interface MetricRegistry {
         }
 
         public Metric withLabel(String label, String value) {
-            return new Metric(name, unit, description, Map.of(label, value));
+            Map<String, String> all = new HashMap<>(labels);
+            all.put(label, value);
+            return new Metric(name, unit, description, Map.copyOf(all));
         }
     }
 }

@@ -185,6 +185,10 @@ public final class RaftGroups implements AutoCloseable {
         scheduler.start();
     }
 
+    public RaftLatencies latencies() {
+        return wiring.latencies();
+    }
+
     /// Returns the payload bytes that this process has relocated to free old journal segments.
     public long relocatedBytes() {
         return scheduler.relocator().relocated();

@@ -1,5 +1,7 @@
 package io.mainstay.kernel.journal;
 
+import io.mainstay.common.LatencyHistogram;
+
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
@@ -119,6 +121,9 @@ public interface Journal extends AutoCloseable {
     boolean isFull();
 
     JournalStats stats();
+
+    /// Returns the durations of the syncs in this process.
+    LatencyHistogram syncLatency();
 
     /// Receives each record during a replay. `payload` is valid only during the call.
     interface ReplayHandler {

@@ -1,6 +1,7 @@
 package io.mainstay.kernel.journal;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.LatencyHistogram;
 import io.mainstay.kernel.journal.RecordFormat.Header;
 import io.mainstay.platform.Disk;
 import io.mainstay.platform.Platform;
@@ -81,6 +82,7 @@ public final class SegmentedJournal implements Journal {
     private volatile long records;
     private volatile long syncs;
     private volatile long syncNanos;
+    private final LatencyHistogram syncLatency = new LatencyHistogram();
     private long truncatedAtStart;
 
     /// Wakes the preallocation thread. If null, the sync thread preallocates.
@@ -414,7 +416,9 @@ public final class SegmentedJournal implements Journal {
         long grown = target - synced;
         synced = target;
         syncs++;
-        syncNanos += platform.clock().nanoTime() - start;
+        long elapsedNanos = platform.clock().nanoTime() - start;
+        syncNanos += elapsedNanos;
+        syncLatency.record(elapsedNanos);
         if (spares.onJournalGrowth(grown)) {
             Runnable listener = onPreallocationDue;
             if (listener == null || spares.isBehind()) {
@@ -498,6 +502,11 @@ public final class SegmentedJournal implements Journal {
     @Override
     public boolean isFull() {
         return spares.isFull();
+    }
+
+    @Override
+    public LatencyHistogram syncLatency() {
+        return syncLatency;
     }
 
     @Override

@@ -91,6 +91,8 @@ public record RpcMethod<Q, A>(
 
         public static final int REGISTRY_CLIENT_LOAD = 190;
 
+        public static final int HEALTH_FINDINGS = 234;
+
         private Numbers() {}
     }
 

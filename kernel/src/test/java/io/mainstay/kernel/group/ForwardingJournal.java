@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.common.LatencyHistogram;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.kernel.journal.JournalStats;
 import io.mainstay.kernel.journal.RecordType;
@@ -120,5 +121,10 @@ class ForwardingJournal implements Journal {
     @Override
     public JournalStats stats() {
         return journal.stats();
+    }
+
+    @Override
+    public LatencyHistogram syncLatency() {
+        return journal.syncLatency();
     }
 }

@@ -54,7 +54,7 @@ public final class SettingsCatalog {
         addJournalSettings(settings);
         addBackupSettings(settings);
         modules.domains().forEach(domain -> settings.addAll(domain.settings()));
-        addTraceSettings(settings);
+        addTelemetrySettings(settings);
         Map<String, Setting> byKey = new LinkedHashMap<>();
         for (Setting setting : settings) {
             Setting duplicate = byKey.putIfAbsent(setting.key(), setting);
@@ -318,7 +318,7 @@ public final class SettingsCatalog {
                         "Number of scheduled backups to retain; older backups of this node are deleted."));
     }
 
-    private static void addTraceSettings(List<Setting> to) {
+    private static void addTelemetrySettings(List<Setting> to) {
         to.add(
                 Setting.of(
                         Type.TEXT,
@@ -339,5 +339,13 @@ public final class SettingsCatalog {
                         64,
                         1 << 20,
                         "Maximum number of spans that are open or waiting for export; further spans are dropped and counted in mainstay_traces_lost_total."));
+        to.add(
+                Setting.number(
+                        "metrics.max-series",
+                        "20000",
+                        "series",
+                        1_000,
+                        1_000_000,
+                        "Maximum number of series of one metric that is labelled by topic, consumer group or route; further series are omitted and counted in mainstay_metrics_dropped_series."));
     }
 }

@@ -4,8 +4,7 @@ import io.mainstay.kernel.cluster.ClusterManager;
 
 import java.time.Duration;
 
-/// Periodically compares the clocks of the other nodes with the local one. Updated by one thread,
-/// read by any.
+/// Periodically compares the clocks of the other nodes with the local one. Thread-safe.
 public final class ClockSkewMonitor {
 
     public static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);
@@ -20,10 +19,13 @@ public final class ClockSkewMonitor {
     }
 
     public void check() {
-        skewMessage =
-                cluster.members().byNode().size() < 2
-                        ? ""
-                        : collector.collectOnce().join().messages().clockSkewMessage();
+        if (cluster.members().byNode().size() < 2) {
+            skewMessage = "";
+            return;
+        }
+        collector
+                .collectOnce()
+                .thenAccept(status -> skewMessage = status.messages().clockSkewMessage());
     }
 
     /// Returns a message that names the skewed clocks; empty if none is known.

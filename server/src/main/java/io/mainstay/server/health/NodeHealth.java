@@ -19,11 +19,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/// Evaluates the node's health and lists each problem with advice. Thread-safe.
+/// Lists the problems of this node, the cluster and the other nodes, each with advice. Thread-safe.
 ///
 /// @param cluster this node's cluster membership
 /// @param alarm the memory and disk alarm
@@ -43,6 +45,7 @@ public record NodeHealth(
         ResourceAlarm alarm,
         VitalsMonitor vitals,
         ReplicationMonitor replication,
+        ClusterFindings findings,
         boolean callsPaused,
         Supplier<String> clocks,
         Supplier<String> backupFailure,
@@ -65,6 +68,17 @@ public record NodeHealth(
                     "backup-failed",
                     "link-certificate-ends");
 
+    /// The codes of the problems that only the affected node can detect.
+    private static final Set<String> SHARED_CODES =
+            Set.of(
+                    "journal-failed",
+                    "disk-low",
+                    "memory-low",
+                    "outgoing-calls-paused",
+                    "certificate-ends",
+                    "link-certificate-ends",
+                    "backup-failed");
+
     /// A certificate that expires within this time is reported as a problem.
     static final Duration CERTIFICATE_WARNING = Duration.ofDays(14);
 
@@ -75,11 +89,39 @@ public record NodeHealth(
                 ready.getAsBoolean() ? serving : "NOT_SERVING", problems, notes.get());
     }
 
-    boolean hasProblem(String code) {
-        return problems().stream().anyMatch(problem -> problem.code().equals(code));
+    /// Runs the contributed checks, and sends this node's problems to the other nodes.
+    public void tick() {
+        boolean staysFenced =
+                groups.hosted().stream()
+                        .anyMatch(group -> group.isPermanentlyFenced() && !group.isRemoved());
+        findings.tick(
+                builtInProblems().stream()
+                        .filter(
+                                each ->
+                                        SHARED_CODES.contains(each.code())
+                                                || staysFenced
+                                                        && each.code().equals("raft-group-down"))
+                        .toList());
+    }
+
+    /// Ignores the problems of other nodes, so that an alert names the affected node.
+    Map<String, Boolean> presenceByCode() {
+        Map<String, Boolean> presence = new TreeMap<>();
+        ALERTED_CODES.forEach(code -> presence.put(code, false));
+        findings.codes().forEach(code -> presence.put(code, false));
+        builtInProblems().forEach(problem -> presence.replace(problem.code(), true));
+        findings.ofThisNodeAndCluster().forEach(problem -> presence.put(problem.code(), true));
+        return presence;
     }
 
     List<ProblemJson> problems() {
+        List<ProblemJson> problems = builtInProblems();
+        problems.addAll(findings.ofThisNodeAndCluster());
+        problems.addAll(findings.ofOtherNodes(cluster::displayName));
+        return problems;
+    }
+
+    private List<ProblemJson> builtInProblems() {
         List<ProblemJson> problems = new ArrayList<>();
         checkJournal(problems);
         checkGroups(problems);

@@ -3,9 +3,11 @@ package io.mainstay.server.health;
 import com.sun.management.ThreadMXBean;
 
 import io.mainstay.cli.BuildInfo;
+import io.mainstay.common.LatencyHistogram;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroups;
+import io.mainstay.kernel.group.RaftLatencies;
 import io.mainstay.kernel.group.ReplicaListener;
 import io.mainstay.kernel.journal.Journal;
 import io.mainstay.platform.Disk;
@@ -28,11 +30,11 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.DoubleSupplier;
 
-/// The node's Prometheus metrics. Their cardinality does not grow with services or instances,
-/// because names chosen by clients are never labels.
+/// The node's Prometheus metrics.
 public final class NodeMetrics implements MetricRegistry, AutoCloseable {
 
     private final PrometheusMeterRegistry meters =
@@ -40,7 +42,17 @@ public final class NodeMetrics implements MetricRegistry, AutoCloseable {
     private final JvmGcMetrics gc = new JvmGcMetrics();
     private final List<DoubleSupplier> sources = new CopyOnWriteArrayList<>();
 
-    public NodeMetrics(RaftGroups groups, Journal journal) {
+    private final MetricFamilies families;
+
+    /// @param maxSeries the max number of series of each [Family]
+    public NodeMetrics(RaftGroups groups, Journal journal, int maxSeries) {
+        families = new MetricFamilies(meters.getPrometheusRegistry(), maxSeries);
+        gauge(
+                Metric.of(
+                        "mainstay.metrics.dropped.series",
+                        "Series that the latest scrape omitted because of metrics.max-series"),
+                families::droppedSeries);
+        registerLatencies(groups.latencies(), journal);
         new JvmMemoryMetrics().bindTo(meters);
         new JvmThreadMetrics().bindTo(meters);
         new ProcessorMetrics().bindTo(meters);
@@ -82,6 +94,24 @@ public final class NodeMetrics implements MetricRegistry, AutoCloseable {
                                 .forEach(meters::remove);
                     }
                 });
+    }
+
+    private void registerLatencies(RaftLatencies raft, Journal journal) {
+        histograms(
+                Metric.of(
+                        "mainstay.journal.fsync.duration",
+                        "Duration of a sync of the journal to disk"),
+                series -> series.accept(Map.of(), journal.syncLatency()));
+        histograms(
+                Metric.of(
+                        "mainstay.raft.commit.duration",
+                        "Time from the leader's append of an entry until it is committed and applied"),
+                series -> series.accept(Map.of(), raft.commit()));
+        histograms(
+                Metric.of(
+                        "mainstay.raft.replication.duration",
+                        "Time from the leader's append of an entry until a follower acknowledges it; sampled"),
+                series -> series.accept(Map.of(), raft.replication()));
     }
 
     private void registerJournal(Journal journal) {
@@ -149,12 +179,16 @@ public final class NodeMetrics implements MetricRegistry, AutoCloseable {
                 .description("Release of the node, in the label; the value is always 1")
                 .tags(Tags.of("release", BuildInfo.current().toString()))
                 .register(meters);
-        for (String code : NodeHealth.ALERTED_CODES) {
-            Gauge.builder("mainstay.problem", health, h -> h.hasProblem(code) ? 1 : 0)
-                    .description("Whether 'mainstay status' reports the problem with this code")
-                    .tags(Tags.of("code", code))
-                    .register(meters);
-        }
+        gauges(
+                Metric.of(
+                        "mainstay.problem",
+                        "Whether this node or the cluster has the problem with this code"),
+                series ->
+                        health.presenceByCode()
+                                .forEach(
+                                        (code, isPresent) ->
+                                                series.accept(
+                                                        Map.of("code", code), isPresent ? 1 : 0)));
         Gauge.builder("mainstay.disk.free", core.platform().disk(), NodeMetrics::freeBytes)
                 .baseUnit("bytes")
                 .description("Usable space on the data directory's disk")
@@ -194,6 +228,21 @@ public final class NodeMetrics implements MetricRegistry, AutoCloseable {
                 .baseUnit(orNull(metric.unit()))
                 .tags(tags(metric))
                 .register(meters);
+    }
+
+    @Override
+    public void gauges(Metric metric, Family<Number> family) {
+        families.gauges(metric, family);
+    }
+
+    @Override
+    public void counters(Metric metric, Family<Number> family) {
+        families.counters(metric, family);
+    }
+
+    @Override
+    public void histograms(Metric metric, Family<LatencyHistogram> family) {
+        families.histograms(metric, family);
     }
 
     private static @Nullable String orNull(String text) {

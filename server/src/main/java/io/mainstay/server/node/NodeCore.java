@@ -1,6 +1,7 @@
 package io.mainstay.server.node;
 
 import io.mainstay.cli.VersionCommand;
+import io.mainstay.common.HealthChecks;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.backup.CommitGate;
 import io.mainstay.common.setting.SettingValues;
@@ -156,6 +157,7 @@ public record NodeCore(
         cluster.link()
                 .limitReplicaTransfers(config.values().number("cluster.copy-bytes-per-second"));
         services.register(PeerCalls.class, cluster.calls());
+        services.register(HealthChecks.class, new HealthChecks());
         progress.step("discovering the cluster");
         RaftGroupsConfig effectiveConfig =
                 cluster.join(

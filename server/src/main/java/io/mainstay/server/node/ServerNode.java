@@ -4,6 +4,7 @@ import io.grpc.ServerStreamTracer;
 import io.mainstay.access.api.AccessControl;
 import io.mainstay.cli.BuildInfo;
 import io.mainstay.cli.VersionCommand;
+import io.mainstay.common.HealthChecks;
 import io.mainstay.common.NodeServices;
 import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.head.base.ClusterAdmin;
@@ -28,6 +29,8 @@ import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.placement.DataGroupsMachine;
 import io.mainstay.kernel.placement.GroupDirectory;
+import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.PublishAlarm;
 import io.mainstay.messaging.service.MessagingTotals;
@@ -42,6 +45,7 @@ import io.mainstay.server.controller.ClusterAdminService;
 import io.mainstay.server.controller.LocalReplicaManager;
 import io.mainstay.server.controller.ReplacementReconciler;
 import io.mainstay.server.health.ClockSkewMonitor;
+import io.mainstay.server.health.ClusterFindings;
 import io.mainstay.server.health.ClusterStatusCollector;
 import io.mainstay.server.health.GroupContents;
 import io.mainstay.server.health.HistorySampler;
@@ -156,7 +160,11 @@ public final class ServerNode implements StartedNode {
 
     private void startHeads(NodeConfig config, NodeCore core, @Nullable NodeTracing tracing)
             throws IOException {
-        NodeMetrics metrics = new NodeMetrics(core.groups(), core.journal());
+        NodeMetrics metrics =
+                new NodeMetrics(
+                        core.groups(),
+                        core.journal(),
+                        config.values().intValue("metrics.max-series"));
         parts.add(metrics);
         core.domains().forEach(domain -> domain.registerMetrics(metrics));
         if (tracing != null) {
@@ -217,13 +225,7 @@ public final class ServerNode implements StartedNode {
                         vitals::impairedNodes,
                         replication::intent);
         ClockSkewMonitor clockSkew = new ClockSkewMonitor(core.cluster(), collector);
-        parts.add(
-                core.platform()
-                        .threads()
-                        .every(
-                                "mainstay-clocks",
-                                ClockSkewMonitor.CHECK_INTERVAL,
-                                clockSkew::check));
+        services.get(ServiceRuntime.class).every(ClockSkewMonitor.CHECK_INTERVAL, clockSkew::check);
         NodeHealth health =
                 createHealth(
                         config,
@@ -233,6 +235,10 @@ public final class ServerNode implements StartedNode {
                         sampler,
                         clockSkew::skewMessage,
                         startBackupScheduler(config, core, backupWriter));
+        parts.add(
+                core.platform()
+                        .threads()
+                        .every("mainstay-health", ClusterFindings.TICK, health::tick));
         metrics.registerNode(health, core);
         NodeOverview overview =
                 new NodeOverview(
@@ -400,6 +406,7 @@ public final class ServerNode implements StartedNode {
             Supplier<String> clockSkew,
             Supplier<String> backupFailure) {
         TlsKeyFiles tls = config.tls();
+        PlacementMachine placement = core.services().get(PlacementMachine.class);
         return new NodeHealth(
                 core.groups(),
                 core.cluster(),
@@ -408,6 +415,11 @@ public final class ServerNode implements StartedNode {
                 alarm,
                 vitals,
                 core.services().get(ReplicationMonitor.class),
+                new ClusterFindings(
+                        core.services().get(HealthChecks.class),
+                        core.services().get(PeerRpc.class),
+                        () -> placement.placement().level() >= FormatLevel.V0_3,
+                        core.platform().clock()),
                 config.values().isOn("transactions.pause-outgoing-calls"),
                 clockSkew,
                 backupFailure,

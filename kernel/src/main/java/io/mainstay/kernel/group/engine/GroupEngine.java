@@ -359,8 +359,10 @@ public final class GroupEngine implements RaftClient.Listener<ByteBuffer> {
             memoryPool.sizeNextControlBatch();
         }
         long offset = last - accepted.size() + 1;
+        long appendedNanos = group.clock.nanoTime();
+        group.replicationLatency.onAppend(term, last + 1, appendedNanos);
         for (Proposal proposal : accepted) {
-            group.proposals.pending().add(offset, proposal, term);
+            group.proposals.pending().add(offset, proposal, term, appendedNanos);
             offset++;
         }
         client.schedulePreparedAppend();

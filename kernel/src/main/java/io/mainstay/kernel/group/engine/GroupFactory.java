@@ -90,6 +90,7 @@ record GroupFactory(
                 platform.random().nextLong(),
                 commit,
                 wiring.largeCommands(),
+                wiring.latencies(),
                 driverSignal,
                 applySignal);
     }

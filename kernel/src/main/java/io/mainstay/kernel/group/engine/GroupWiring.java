@@ -2,6 +2,7 @@ package io.mainstay.kernel.group.engine;
 
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.LargeCommands;
+import io.mainstay.kernel.group.RaftLatencies;
 import io.mainstay.kernel.group.log.JournalRaftLog;
 import io.mainstay.kernel.group.log.JournalStateStore;
 import io.mainstay.kernel.group.payload.PayloadCache;
@@ -20,6 +21,7 @@ public class GroupWiring {
 
     private final PeerLink link;
     private final LargeCommands largeCommands = LargeCommands.withDefaults();
+    private final RaftLatencies latencies = new RaftLatencies();
 
     /// See [io.mainstay.kernel.group.RaftGroups#setTimeoutFactor].
     public volatile int timeoutFactor = 1;
@@ -29,6 +31,10 @@ public class GroupWiring {
 
     public GroupWiring(PeerLink link) {
         this.link = link;
+    }
+
+    public RaftLatencies latencies() {
+        return latencies;
     }
 
     public PeerLink link() {

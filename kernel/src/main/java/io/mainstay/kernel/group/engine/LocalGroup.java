@@ -15,6 +15,7 @@ import io.mainstay.kernel.group.ProposalOutcome;
 import io.mainstay.kernel.group.ProposalOutcome.Reason;
 import io.mainstay.kernel.group.RaftGroup;
 import io.mainstay.kernel.group.RaftGroupsConfig;
+import io.mainstay.kernel.group.RaftLatencies;
 import io.mainstay.kernel.group.ReplicaProgress;
 import io.mainstay.kernel.group.ReplicaSize;
 import io.mainstay.kernel.group.log.JournalRaftLog;
@@ -118,6 +119,8 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     final Map<Integer, Long> fetchedAt = new ConcurrentHashMap<>();
 
     final FollowerAcks acks = new FollowerAcks();
+    final ReplicationLatencySampler replicationLatency;
+    private final RaftLatencies latencies;
     private final ReplicaSize size = new ReplicaSize();
 
     /// Set when payloads were released and the driver has not yet released their journal records.
@@ -142,6 +145,7 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
             long incarnation,
             GroupCommit commit,
             LargeCommands largeCommands,
+            RaftLatencies latencies,
             WorkSignal driverSignal,
             WorkSignal applySignal) {
         this.info = info;
@@ -159,6 +163,8 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
         this.outbox = outbox;
         this.commit = commit;
         this.largeCommands = largeCommands;
+        this.latencies = latencies;
+        this.replicationLatency = new ReplicationLatencySampler(latencies.replication());
         this.payloadStore = new ChunkJoiningPayloadStore(() -> this.payloads, largeCommands);
         this.driverSignal = driverSignal;
         this.applySignal = applySignal;
@@ -178,6 +184,11 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
     @Override
     public PayloadStore payloads() {
         return payloadStore;
+    }
+
+    @Override
+    public RaftLatencies latencies() {
+        return latencies;
     }
 
     @Override

@@ -334,6 +334,8 @@ final class PeerChannel implements NetworkChannel {
         if (message instanceof FetchRequestData fetch) {
             long offset = fetch.topics().get(0).partitions().get(0).fetchOffset();
             fetchOffsets.put(node, offset);
+            group.replicationLatency.onFetch(
+                    node, group.leaderTerm, offset, group.clock.nanoTime());
             group.acks.onFetch(
                     node, fetch.topics().get(0).partitions().get(0).lastFetchedEpoch(), offset);
             if (offset >= Math.max(1, group.snapshotOffset)) {

@@ -23,7 +23,7 @@ public final class PendingProposals {
 
     /// @param term the term of the append; an entry of another term at its offset means that the
     ///     proposal is lost
-    public record Pending(Proposal proposal, int term) {}
+    public record Pending(Proposal proposal, int term, long appendedNanos) {}
 
     PendingProposals(ProposalTarget group, ProposalQueue queue) {
         this.group = group;
@@ -38,8 +38,8 @@ public final class PendingProposals {
         memoryOnlyEnd = offset;
     }
 
-    public void add(long offset, Proposal proposal, int term) {
-        byOffset.put(offset, new Pending(proposal, term));
+    public void add(long offset, Proposal proposal, int term, long appendedNanos) {
+        byOffset.put(offset, new Pending(proposal, term, appendedNanos));
     }
 
     /// Removes a proposal. The caller must [#complete] it.
@@ -66,6 +66,9 @@ public final class PendingProposals {
 
     /// Completes a removed proposal.
     public void complete(Pending pending, ProposalOutcome outcome) {
+        if (outcome instanceof ProposalOutcome.Applied) {
+            group.latencies().commit().record(group.clock().nanoTime() - pending.appendedNanos);
+        }
         queue.complete(pending.proposal, outcome);
     }
 

@@ -1,0 +1,137 @@
+package io.mainstay.server.health;
+
+import io.mainstay.common.LatencyHistogram;
+import io.mainstay.common.MetricRegistry.Family;
+import io.mainstay.common.MetricRegistry.Metric;
+import io.prometheus.metrics.model.registry.Collector;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
+
+/// Exports metrics whose series change while the node runs, and limits their cardinality.
+/// Thread-safe.
+final class MetricFamilies {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MetricFamilies.class);
+
+    /// The buckets, the sum and the count.
+    private static final int SERIES_PER_HISTOGRAM = LatencyHistogram.BUCKETS + 2;
+
+    private static final double[] BOUNDS =
+            IntStream.range(0, LatencyHistogram.BUCKETS)
+                    .mapToDouble(LatencyHistogram::boundSeconds)
+                    .toArray();
+
+    private final PrometheusRegistry registry;
+    private final int maxSeries;
+    private final Map<String, Long> droppedByName = new ConcurrentHashMap<>();
+
+    /// @param maxSeries the limit for each metric
+    MetricFamilies(PrometheusRegistry registry, int maxSeries) {
+        this.registry = registry;
+        this.maxSeries = maxSeries;
+    }
+
+    /// Returns the number of series that the latest scrape omitted.
+    long droppedSeries() {
+        return droppedByName.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    void gauges(Metric metric, Family<Number> family) {
+        register(
+                () -> {
+                    var out = GaugeSnapshot.builder().name(name(metric)).help(metric.description());
+                    for (var series : collect(metric, family, 1).entrySet()) {
+                        out.dataPoint(
+                                GaugeDataPointSnapshot.builder()
+                                        .labels(series.getKey())
+                                        .value(series.getValue().doubleValue())
+                                        .build());
+                    }
+                    return out.build();
+                });
+    }
+
+    void counters(Metric metric, Family<Number> family) {
+        register(
+                () -> {
+                    var out =
+                            CounterSnapshot.builder().name(name(metric)).help(metric.description());
+                    for (var series : collect(metric, family, 1).entrySet()) {
+                        out.dataPoint(
+                                CounterDataPointSnapshot.builder()
+                                        .labels(series.getKey())
+                                        .value(series.getValue().doubleValue())
+                                        .build());
+                    }
+                    return out.build();
+                });
+    }
+
+    void histograms(Metric metric, Family<LatencyHistogram> family) {
+        String name = name(metric.withUnit("seconds"));
+        register(
+                () -> {
+                    var out = HistogramSnapshot.builder().name(name).help(metric.description());
+                    collect(metric, family, SERIES_PER_HISTOGRAM)
+                            .forEach((labels, value) -> out.dataPoint(dataPoint(labels, value)));
+                    return out.build();
+                });
+    }
+
+    private static HistogramDataPointSnapshot dataPoint(Labels labels, LatencyHistogram histogram) {
+        return HistogramDataPointSnapshot.builder()
+                .labels(labels)
+                .classicHistogramBuckets(ClassicHistogramBuckets.of(BOUNDS, histogram.counts()))
+                .sum(histogram.totalSeconds())
+                .build();
+    }
+
+    private void register(Collector collector) {
+        registry.register(collector);
+    }
+
+    private static String name(Metric metric) {
+        return metric.name().replace('.', '_')
+                + (metric.unit().isEmpty() ? "" : "_" + metric.unit());
+    }
+
+    private <T> Map<Labels, T> collect(Metric metric, Family<T> family, int seriesPerValue) {
+        Map<Labels, T> values = new HashMap<>();
+        LongAdder dropped = new LongAdder();
+        try {
+            family.collect(
+                    (labels, value) -> {
+                        if (values.size() < maxSeries / seriesPerValue) {
+                            Labels.Builder all = Labels.builder();
+                            metric.labels().forEach(all::label);
+                            labels.forEach(all::label);
+                            values.put(all.build(), value);
+                        } else {
+                            dropped.add(seriesPerValue);
+                        }
+                    });
+        } catch (RuntimeException e) {
+            // The other metrics are needed most when one part of the node fails.
+            LOG.warn("Failed to collect metric {}", name(metric), e);
+            values.clear();
+        }
+        droppedByName.put(metric.name(), dropped.sum());
+        return values;
+    }
+}
