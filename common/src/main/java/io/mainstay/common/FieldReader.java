@@ -9,19 +9,40 @@ import java.nio.charset.StandardCharsets;
 /// input fails a [Check], because Mainstay wrote it.
 public class FieldReader {
 
-    /// Exposed to subclasses that read self-delimiting fields.
-    protected final ByteBuffer buffer;
+    /// Exposed to subclasses that read self-delimiting fields; see [#load].
+    protected ByteBuffer buffer;
+
+    /// The stream of which [#buffer] is the window, or null if the buffer holds all bytes.
+    private final @Nullable StoredInput input;
 
     /// @param buffer read from its current position
     public FieldReader(ByteBuffer buffer) {
         this.buffer = buffer;
+        this.input = null;
+    }
+
+    public FieldReader(StoredInput input) {
+        this.buffer = input.window(0);
+        this.input = input;
+    }
+
+    /// Makes the next `bytes` available in [#buffer], as far as they exist.
+    protected final void load(int bytes) {
+        if (input != null) {
+            buffer = input.window(bytes);
+        }
+    }
+
+    private long remaining() {
+        return input == null ? buffer.remaining() : input.remaining();
     }
 
     public boolean hasMore() {
-        return buffer.hasRemaining();
+        return remaining() > 0;
     }
 
     public long number() {
+        load(FieldWriter.MAX_VARINT_BYTES);
         long value = 0;
         for (int shift = 0; shift < 70; shift += 7) {
             Check.that(buffer.hasRemaining(), "truncated varint");
@@ -40,14 +61,15 @@ public class FieldReader {
     public int count(int minBytesEach) {
         long count = number();
         Check.that(
-                count >= 0 && count <= buffer.remaining() / minBytesEach,
+                count >= 0 && count <= Math.min(Integer.MAX_VALUE, remaining() / minBytesEach),
                 "invalid count %d with %d bytes left",
                 count,
-                buffer.remaining());
+                remaining());
         return (int) count;
     }
 
     public boolean flag() {
+        load(1);
         Check.that(buffer.hasRemaining(), "truncated input: a flag is missing");
         byte value = buffer.get();
         Check.that(value == 0 || value == 1, "invalid flag value %d", value);
@@ -59,6 +81,7 @@ public class FieldReader {
             return new String(bytes(), StandardCharsets.UTF_8);
         }
         int length = count(1);
+        load(length);
         int from = buffer.arrayOffset() + buffer.position();
         buffer.position(buffer.position() + length);
         return length == 0 ? "" : new String(buffer.array(), from, length, StandardCharsets.UTF_8);
@@ -66,6 +89,7 @@ public class FieldReader {
 
     public byte[] bytes() {
         byte[] bytes = new byte[count(1)];
+        load(bytes.length);
         buffer.get(bytes);
         return bytes;
     }
@@ -77,11 +101,12 @@ public class FieldReader {
             return null;
         }
         Check.that(
-                length > 0 && length - 1 <= buffer.remaining(),
+                length > 0 && length - 1 <= Math.min(Integer.MAX_VALUE, remaining()),
                 "invalid length %d with %d bytes left",
                 length - 1,
-                buffer.remaining());
+                remaining());
         byte[] bytes = new byte[(int) length - 1];
+        load(bytes.length);
         buffer.get(bytes);
         return bytes;
     }

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 /// subclass.
 public class FieldWriter {
 
-    private static final int MAX_VARINT_BYTES = 10;
+    static final int MAX_VARINT_BYTES = 10;
 
     private ByteBuffer buffer;
 

@@ -1,5 +1,6 @@
 package io.mainstay.bench.kernel;
 
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
 
@@ -35,7 +36,7 @@ final class CountingMachine implements StateMachine<ByteBuffer, Long> {
     }
 
     @Override
-    public void restore(int version, ByteBuffer section) {
+    public void restore(int version, StoredInput section) {
         count = section.getLong();
     }
 

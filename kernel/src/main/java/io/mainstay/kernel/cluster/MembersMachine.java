@@ -3,6 +3,7 @@ package io.mainstay.kernel.cluster;
 import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.cluster.ClusterMembers.Invitation;
 import io.mainstay.kernel.cluster.MemberCommand.InitCa;
 import io.mainstay.kernel.cluster.MemberCommand.Invite;
@@ -185,7 +186,7 @@ public final class MembersMachine implements StateMachine<MemberCommand, MemberO
     }
 
     @Override
-    public void restore(int version, ByteBuffer section) {
+    public void restore(int version, StoredInput section) {
         Check.that(version == SNAPSHOT_VERSION, "unsupported members snapshot version %d", version);
         state = ClusterMembers.read(new FieldReader(section));
     }

@@ -70,7 +70,7 @@ public record Placement(int level, String release, SlotMap services, SlotMap que
     }
 
     static String readRelease(ByteBuffer in) {
-        byte[] bytes = new byte[StoredLength.check(in.getInt(), 1, in)];
+        byte[] bytes = new byte[StoredLength.check(in.getInt(), 1, in.remaining())];
         in.get(bytes);
         return new String(bytes, StandardCharsets.UTF_8);
     }

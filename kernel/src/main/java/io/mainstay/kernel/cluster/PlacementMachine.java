@@ -1,6 +1,7 @@
 package io.mainstay.kernel.cluster;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.cluster.PlacementCommand.Bootstrap;
 import io.mainstay.kernel.cluster.PlacementCommand.Raise;
 import io.mainstay.kernel.group.MachineId;
@@ -93,11 +94,11 @@ public final class PlacementMachine implements StateMachine<PlacementCommand, Pl
     }
 
     @Override
-    public void restore(int version, ByteBuffer section) {
+    public void restore(int version, StoredInput section) {
         Check.that(
                 version == SNAPSHOT_VERSION, "unsupported placement snapshot version %d", version);
         bootstrapped = section.get() != 0;
-        state = Placement.read(section);
+        state = Placement.read(section.rest());
     }
 
     @Override

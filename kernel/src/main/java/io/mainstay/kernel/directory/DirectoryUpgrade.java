@@ -118,8 +118,7 @@ public final class DirectoryUpgrade {
                 old.snapshots().latest().isEmpty()
                         ? SnapshotStore.INITIAL
                         : old.snapshots().latestFor(old.log().startOffset());
-        SnapshotStore.State state = old.snapshots().readState(id);
-        readers.restore(state.machines());
+        SnapshotStore.State state = old.snapshots().readState(id, readers::restore);
         long timeMs = state.timeMs();
         BatchRef ref = old.log().batchContaining(id.offset());
         while (ref != null) {

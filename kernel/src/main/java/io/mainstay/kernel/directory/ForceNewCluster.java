@@ -205,6 +205,8 @@ public final class ForceNewCluster {
             }
         }
         Optional<OffsetAndEpoch> snapshot = group.snapshots().latest();
-        return snapshot.isEmpty() ? 0 : group.snapshots().readState(snapshot.get()).timeMs();
+        return snapshot.isEmpty()
+                ? 0
+                : group.snapshots().readState(snapshot.get(), _ -> {}).timeMs();
     }
 }

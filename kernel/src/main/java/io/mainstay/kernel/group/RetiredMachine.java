@@ -1,5 +1,7 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.common.StoredInput;
+
 import java.nio.ByteBuffer;
 
 /// A no-op placeholder for a state machine that has moved out of a raft group. It ignores the
@@ -38,7 +40,7 @@ public final class RetiredMachine implements StateMachine<Boolean, Boolean> {
     }
 
     @Override
-    public void restore(int version, ByteBuffer section) {
+    public void restore(int version, StoredInput section) {
         // The state was migrated to another group.
     }
 

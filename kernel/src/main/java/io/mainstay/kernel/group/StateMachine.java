@@ -1,6 +1,8 @@
 package io.mainstay.kernel.group;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.common.StoredInput;
 
 import org.jspecify.annotations.Nullable;
 
@@ -111,7 +113,12 @@ public interface StateMachine<C, R> {
     /// Replaces the whole state, which may be inconsistent after an exception, with a section that
     /// [#snapshot] wrote. [#publish] follows; in a rebuild, only after the earlier entries are
     /// reapplied.
-    void restore(int version, ByteBuffer section);
+    void restore(int version, StoredInput section);
+
+    /// Restores a section that is in memory.
+    default void restore(int version, ByteBuffer section) {
+        restore(version, StoredInput.of(section));
+    }
 
     /// Returns the directory with the files that snapshots refer to, or `null` if there are none.
     /// It is a subdirectory of the data directory that only this state machine uses. A referenced
@@ -151,7 +158,16 @@ public interface StateMachine<C, R> {
 
     /// Receives the bytes of a snapshot section in order.
     interface SnapshotSink {
+        int PART_BYTES = 64 << 10;
+
         void write(ByteBuffer bytes);
+
+        /// Drains a writer that has collected enough bytes, so that a large state needs no large buffer.
+        default void writeIfFull(FieldWriter out) {
+            if (out.bytesWritten() >= PART_BYTES) {
+                write(out.take());
+            }
+        }
     }
 
     /// @param reply goes to the proposer once, on the leader

@@ -3,6 +3,7 @@ package io.mainstay.kernel.placement;
 import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
@@ -230,7 +231,7 @@ public final class DataGroupsMachine implements StateMachine<DataGroupCommand, B
     }
 
     @Override
-    public void restore(int version, ByteBuffer section) {
+    public void restore(int version, StoredInput section) {
         Check.that(
                 version == SNAPSHOT_VERSION,
                 "unsupported data groups snapshot version %d",

@@ -3,9 +3,9 @@ package io.mainstay.kernel.runtime;
 import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.group.StateMachine;
 
-import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /// Base class for a state machine whose whole state is written as a sequence of fields, in one
@@ -18,9 +18,6 @@ public abstract class SmallMachine<C, R> implements StateMachine<C, R> {
     private static final int SNAPSHOT_VERSION = 1;
     private static final int INITIAL_BUFFER_BYTES = 256;
 
-    /// A snapshot is written in parts of about this size.
-    private static final int PART_BYTES = 64 << 10;
-
     /// Writes the whole state, in a deterministic order.
     ///
     /// @param endOfItem may be called between items, so that a large state needs no large buffer
@@ -32,18 +29,12 @@ public abstract class SmallMachine<C, R> implements StateMachine<C, R> {
     @Override
     public final void snapshot(SnapshotSink sink) {
         FieldWriter out = new FieldWriter(INITIAL_BUFFER_BYTES);
-        write(
-                out,
-                () -> {
-                    if (out.bytesWritten() >= PART_BYTES) {
-                        sink.write(out.take());
-                    }
-                });
+        write(out, () -> sink.writeIfFull(out));
         sink.write(out.take());
     }
 
     @Override
-    public final void restore(int version, ByteBuffer section) {
+    public final void restore(int version, StoredInput section) {
         Check.that(
                 version == SNAPSHOT_VERSION,
                 "%s snapshot has unsupported version %d",

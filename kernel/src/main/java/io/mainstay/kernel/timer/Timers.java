@@ -1,10 +1,10 @@
 package io.mainstay.kernel.timer;
 
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.blocks.BlockStore;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -248,7 +248,7 @@ public final class Timers {
     }
 
     /// Reads the output of [#write], big-endian.
-    public static Timers read(ByteBuffer in, BlockStore store, Sizing sizing) {
+    public static Timers read(StoredInput in, BlockStore store, Sizing sizing) {
         return TimersSnapshotCodec.read(in, new Timers(store, sizing));
     }
 }

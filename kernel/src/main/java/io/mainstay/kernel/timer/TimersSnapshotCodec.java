@@ -1,8 +1,8 @@
 package io.mainstay.kernel.timer;
 
+import io.mainstay.common.StoredInput;
 import io.mainstay.common.StoredLength;
 
-import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
 
 /// Encodes and decodes [Timers] in a snapshot.
@@ -64,7 +64,7 @@ final class TimersSnapshotCodec {
         }
     }
 
-    static Timers read(ByteBuffer in, Timers timers) {
+    static Timers read(StoredInput in, Timers timers) {
         for (long left = in.getLong(); left > 0; left--) {
             timers.table.add(new Timer(in.getLong(), in.getLong(), in.getLong()));
         }
@@ -81,7 +81,7 @@ final class TimersSnapshotCodec {
         return timers;
     }
 
-    private static TimerRun run(ByteBuffer in, Timers timers) {
+    private static TimerRun run(StoredInput in, Timers timers) {
         TimerRun run = timers.newRun();
         for (long blocks = in.getLong(); blocks > 0; blocks--) {
             TimerRun.Block block = new TimerRun.Block(in.getLong(), in.getLong());
@@ -102,7 +102,7 @@ final class TimersSnapshotCodec {
         return run;
     }
 
-    private static void readRemovedBits(ByteBuffer in, TimerRun.Block block) {
+    private static void readRemovedBits(StoredInput in, TimerRun.Block block) {
         int words = StoredLength.readLongCount(in);
         if (words > 0) {
             long[] removedBits = new long[words];

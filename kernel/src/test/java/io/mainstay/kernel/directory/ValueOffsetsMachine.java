@@ -1,5 +1,6 @@
 package io.mainstay.kernel.directory;
 
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
 
@@ -40,7 +41,7 @@ final class ValueOffsetsMachine implements StateMachine<Long, Long> {
     }
 
     @Override
-    public void restore(int version, ByteBuffer section) {
+    public void restore(int version, StoredInput section) {
         offsets.clear();
         while (section.hasRemaining()) {
             offsets.put(section.getLong(), section.getLong());

@@ -1,5 +1,7 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.common.StoredInput;
+
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
@@ -78,7 +80,7 @@ final class CheckedMachine<C, R> extends ForwardingMachine<C, R> {
     }
 
     @Override
-    public void restore(int version, ByteBuffer section) {
+    public void restore(int version, StoredInput section) {
         member.faultInjectors.get(group).throwIfArmed(FaultInjector.Part.RESTORE);
         machine.restore(version, section);
         member.positions[group].next(-1);

@@ -2,6 +2,7 @@ package io.mainstay.kernel.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.group.log.LogEntryCodec;
 import io.mainstay.kernel.group.replica.StateMachineSet;
 
@@ -89,7 +90,7 @@ class FormatLevelTest {
                 .snapshot(piece -> before.writeBytes(bytes(piece)));
         assertThat(known.toByteArray()).isEqualTo(before.toByteArray());
         assertThat(all.size()).isGreaterThan(known.size());
-        machines.restore(ByteBuffer.wrap(known.toByteArray()));
+        machines.restore(StoredInput.of(ByteBuffer.wrap(known.toByteArray())));
     }
 
     private static byte[] bytes(ByteBuffer piece) {

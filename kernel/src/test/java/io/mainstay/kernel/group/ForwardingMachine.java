@@ -1,5 +1,7 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.common.StoredInput;
+
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
@@ -74,7 +76,7 @@ public class ForwardingMachine<C, R> implements StateMachine<C, R> {
     }
 
     @Override
-    public void restore(int version, ByteBuffer section) {
+    public void restore(int version, StoredInput section) {
         machine.restore(version, section);
     }
 

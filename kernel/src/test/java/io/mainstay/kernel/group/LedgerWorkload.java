@@ -1,5 +1,7 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.common.StoredInput;
+
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -69,7 +71,7 @@ public final class LedgerWorkload implements SimWorkload {
         }
 
         @Override
-        public void restore(int version, ByteBuffer section) {
+        public void restore(int version, StoredInput section) {
             count = section.getLong();
             order = section.getLong();
             lastTimeMs = section.getLong();

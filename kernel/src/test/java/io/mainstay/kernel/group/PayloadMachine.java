@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.journal.UncheckedRange;
 
 import java.io.IOException;
@@ -207,7 +208,7 @@ public final class PayloadMachine implements StateMachine<PayloadMachine.Command
     }
 
     @Override
-    public void restore(int version, ByteBuffer section) {
+    public void restore(int version, StoredInput section) {
         items.clear();
         while (section.hasRemaining()) {
             items.put(

@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.group.LedgerWorkload.Ledger;
 import io.mainstay.kernel.group.engine.GroupClock;
 import io.mainstay.kernel.group.log.JournalStateStore;
@@ -359,7 +360,7 @@ public final class PlantedBugs {
                             private boolean restored;
 
                             @Override
-                            public void restore(int version, ByteBuffer section) {
+                            public void restore(int version, StoredInput section) {
                                 super.restore(version, section);
                                 restored = true;
                             }

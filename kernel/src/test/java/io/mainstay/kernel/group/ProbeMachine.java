@@ -1,5 +1,7 @@
 package io.mainstay.kernel.group;
 
+import io.mainstay.common.StoredInput;
+
 import java.nio.ByteBuffer;
 
 /// A test state machine that counts its commands and keeps an order-sensitive digest of them.
@@ -76,7 +78,7 @@ public final class ProbeMachine implements StateMachine<Long, Long> {
     }
 
     @Override
-    public void restore(int version, ByteBuffer section) {
+    public void restore(int version, StoredInput section) {
         faultInjector.throwIfArmed(FaultInjector.Part.RESTORE);
         count = section.getLong();
         digest = section.getLong();

@@ -1,7 +1,5 @@
 package io.mainstay.kernel.group;
 
-import io.mainstay.kernel.group.snapshot.SnapshotStore;
-
 import org.apache.kafka.server.common.OffsetAndEpoch;
 
 import java.util.ArrayList;
@@ -291,14 +289,11 @@ public final class SimChecker {
                 floor);
     }
 
-    void snapshot(int group, OffsetAndEpoch id, SnapshotStore.State state) {
+    void snapshot(int group, OffsetAndEpoch id, List<Object> state) {
         counts.snapshots++;
-        SnapshotStore.State known = groups.get(group).snapshots.putIfAbsent(id, state);
+        List<Object> known = groups.get(group).snapshots.putIfAbsent(id, state);
         require(
-                known == null
-                        || !snapshotsAreIdentical
-                        || known.timeMs() == state.timeMs()
-                                && known.machines().equals(state.machines()),
+                known == null || !snapshotsAreIdentical || known.equals(state),
                 "group %d: two members' snapshots at offset %d differ",
                 group,
                 id.offset());
@@ -311,7 +306,7 @@ public final class SimChecker {
         final Map<Long, Applied> log = new HashMap<>();
         final Map<Long, Long> places = new HashMap<>();
         final Map<Long, Long> promised = new HashMap<>();
-        final Map<OffsetAndEpoch, SnapshotStore.State> snapshots = new HashMap<>();
+        final Map<OffsetAndEpoch, List<Object>> snapshots = new HashMap<>();
         long acknowledged = -1;
 
         /// The latest timestamp of any leader, and the time at which it was issued.

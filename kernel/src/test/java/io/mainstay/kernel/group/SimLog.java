@@ -14,6 +14,8 @@ import org.apache.kafka.snapshot.RawSnapshotWriter;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /// A raft log that reports its snapshots to the checker: the same snapshot must have the same state
@@ -41,7 +43,9 @@ class SimLog extends JournalRaftLog implements RaftLog {
         Optional<RawSnapshotWriter> writer = super.createNewSnapshot(id);
         if (writer.isPresent()) {
             try {
-                checker.snapshot(group, id, snapshots.readState(id));
+                List<Object> content = new ArrayList<>();
+                content.add(snapshots.readState(id, machines -> content.add(machines.rest())));
+                checker.snapshot(group, id, content);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -2,6 +2,7 @@ package io.mainstay.kernel.timer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.blocks.BlockStore;
 
 import org.junit.jupiter.api.Test;
@@ -82,7 +83,7 @@ class TimersTest {
             assertThat(timers.nextDueMs())
                     .isEqualTo(model.isEmpty() ? Long.MAX_VALUE : model.first().dueMs());
             if (random.nextInt(500) == 0) {
-                timers = Timers.read(serialize(timers), blocks, SMALL);
+                timers = Timers.read(StoredInput.of(serialize(timers)), blocks, SMALL);
             }
         }
         assertThat(timers.due(Long.MAX_VALUE, Integer.MAX_VALUE)).containsExactlyElementsOf(model);

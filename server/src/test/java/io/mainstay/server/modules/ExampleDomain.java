@@ -1,5 +1,6 @@
 package io.mainstay.server.modules;
 
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.group.CommandBatcher;
@@ -109,7 +110,7 @@ final class ExampleDomain implements Domain {
         }
 
         @Override
-        public void restore(int version, ByteBuffer section) {
+        public void restore(int version, StoredInput section) {
             visits = section.getLong();
         }
 

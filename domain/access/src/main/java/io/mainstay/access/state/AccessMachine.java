@@ -36,6 +36,7 @@ import io.mainstay.access.command.AccessCommandCodec;
 import io.mainstay.access.view.AccessView;
 import io.mainstay.access.view.UserRecord;
 import io.mainstay.common.NamespaceName;
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
 
@@ -487,11 +488,11 @@ public final class AccessMachine implements StateMachine<AccessCommand, AccessOu
     }
 
     @Override
-    public void restore(int version, ByteBuffer section) {
+    public void restore(int version, StoredInput section) {
         users.clear();
         storedNamespaces.clear();
         AccessSnapshotCodec.Metadata metadata =
-                AccessSnapshotCodec.decode(version, section, users, storedNamespaces);
+                AccessSnapshotCodec.decode(version, section.rest(), users, storedNamespaces);
         revision = metadata.revision();
         ports = metadata.ports();
         rules = metadata.rules();

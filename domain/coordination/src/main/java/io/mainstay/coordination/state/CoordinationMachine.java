@@ -2,6 +2,7 @@ package io.mainstay.coordination.state;
 
 import io.mainstay.common.NamespaceName;
 import io.mainstay.common.NamespaceQuota;
+import io.mainstay.common.StoredInput;
 import io.mainstay.coordination.api.CoordinationError;
 import io.mainstay.coordination.api.ImportOutcome;
 import io.mainstay.coordination.api.ImportedZnode;
@@ -517,7 +518,7 @@ public final class CoordinationMachine implements StateMachine<CoordinationComma
     }
 
     @Override
-    public void restore(int version, ByteBuffer section) {
+    public void restore(int version, StoredInput section) {
         // Do not report unpublished sessions as ended: log replay creates them again.
         changedSessions.clear();
         changedSessions.addAll(publishedSessions.keySet());

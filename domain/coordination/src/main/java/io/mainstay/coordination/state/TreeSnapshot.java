@@ -3,6 +3,7 @@ package io.mainstay.coordination.state;
 import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.StoredInput;
 import io.mainstay.coordination.tree.TreeBuilder;
 import io.mainstay.coordination.tree.TreeChange;
 import io.mainstay.coordination.tree.TreeCursor;
@@ -143,7 +144,7 @@ final class TreeSnapshot {
     /// @param others returns the namespace with a given name
     static void read(
             int version,
-            ByteBuffer section,
+            StoredInput section,
             Map<Long, SessionState> sessions,
             NamespaceState base,
             Function<String, NamespaceState> others) {

@@ -1,6 +1,7 @@
 package io.mainstay.gateway.state;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.StoredInput;
 import io.mainstay.gateway.api.GatewayOutcome;
 import io.mainstay.gateway.api.GatewayOutcome.Done;
 import io.mainstay.gateway.api.GatewayOutcome.Reason;
@@ -140,7 +141,7 @@ public final class GatewayMachine implements StateMachine<GatewayCommand, Gatewa
     }
 
     @Override
-    public void restore(int version, ByteBuffer section) {
+    public void restore(int version, StoredInput section) {
         FormatLevel.requireSupported(version);
         versions.clear();
         versions.addAll(GatewaySnapshotCodec.decode(section));

@@ -3,6 +3,7 @@ package io.mainstay.gateway.state;
 import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.StoredInput;
 import io.mainstay.gateway.api.PlanVersion;
 import io.mainstay.gateway.command.PlanCodec;
 import io.mainstay.gateway.plan.Clause;
@@ -49,7 +50,7 @@ final class GatewaySnapshotCodec {
         return out.finish();
     }
 
-    static List<PlanVersion> decode(ByteBuffer section) {
+    static List<PlanVersion> decode(StoredInput section) {
         FieldReader in = new FieldReader(section);
         List<RouteDefinition> routes = new ArrayList<>();
         for (int remaining = in.count(1); remaining > 0; remaining--) {

@@ -1,6 +1,7 @@
 package io.mainstay.registry.command;
 
 import io.mainstay.common.FieldReader;
+import io.mainstay.common.StoredInput;
 import io.mainstay.registry.api.InstanceKey;
 import io.mainstay.registry.api.LeaseTerms;
 import io.mainstay.registry.api.RegisteredInstance.Endpoint;
@@ -18,6 +19,11 @@ public final class RegistryFieldReader extends FieldReader {
 
     public RegistryFieldReader(ByteBuffer buffer, StringPool stringPool) {
         super(buffer);
+        this.stringPool = stringPool;
+    }
+
+    public RegistryFieldReader(StoredInput input, StringPool stringPool) {
+        super(input);
         this.stringPool = stringPool;
     }
 

@@ -1,5 +1,6 @@
 package io.mainstay.registry.state;
 
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.registry.api.ChangeOutcome;
@@ -274,7 +275,7 @@ public final class RegistryMachine implements StateMachine<RegistryCommand, Chan
     }
 
     @java.lang.Override
-    public void restore(int version, ByteBuffer section) {
+    public void restore(int version, StoredInput section) {
         TreeMap<ServiceName, RegisteredService> before = new TreeMap<>(services);
         services.clear();
         protectionEnabled = RegistrySnapshotCodec.read(version, section, stringPool, services);

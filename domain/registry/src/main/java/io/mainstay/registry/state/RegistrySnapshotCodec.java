@@ -1,13 +1,13 @@
 package io.mainstay.registry.state;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.group.StateMachine.SnapshotSink;
 import io.mainstay.registry.api.RegisteredInstance;
 import io.mainstay.registry.command.RegistryFieldReader;
 import io.mainstay.registry.command.RegistryFieldWriter;
 import io.mainstay.registry.command.StringPool;
 
-import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.zip.CRC32;
@@ -52,7 +52,7 @@ final class RegistrySnapshotCodec {
     /// Fills `services` and returns whether protection is enabled.
     static boolean read(
             int version,
-            ByteBuffer section,
+            StoredInput section,
             StringPool stringPool,
             SortedMap<ServiceName, RegisteredService> services) {
         Check.that(version == VERSION, "Unsupported registry snapshot version %d", version);

@@ -1,6 +1,7 @@
 package io.mainstay.topics.state;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.PayloadStore;
 import io.mainstay.kernel.group.StateMachine.PayloadSink;
@@ -288,7 +289,7 @@ final class BatchIndex {
         out.put(tailLongs, count * IndexBlock.LONGS_PER_BATCH);
     }
 
-    void read(ByteBuffer in) {
+    void read(StoredInput in) {
         bytes = in.getLong();
         batches = in.getLong();
         lowestAddress = in.getLong();
@@ -316,10 +317,11 @@ final class BatchIndex {
         }
     }
 
-    private static long[] longs(ByteBuffer in, int batches) {
+    private static long[] longs(StoredInput in, int batches) {
         long[] longs = new long[batches * IndexBlock.LONGS_PER_BATCH];
-        in.asLongBuffer().get(longs);
-        in.position(in.position() + longs.length * Long.BYTES);
+        for (int i = 0; i < longs.length; i++) {
+            longs[i] = in.getLong();
+        }
         return longs;
     }
 }

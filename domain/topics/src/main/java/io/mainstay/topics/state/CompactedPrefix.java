@@ -1,5 +1,6 @@
 package io.mainstay.topics.state;
 
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.StateMachine.PayloadSink;
 import io.mainstay.topics.command.PartitionCommand.FinishCompaction;
@@ -8,7 +9,6 @@ import io.mainstay.topics.view.IndexBlock;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.LongConsumer;
 
@@ -174,7 +174,7 @@ final class CompactedPrefix {
         }
     }
 
-    void read(ByteBuffer in) {
+    void read(StoredInput in) {
         pass = (int) in.getLong();
         end = in.getLong();
         batches.read(in);

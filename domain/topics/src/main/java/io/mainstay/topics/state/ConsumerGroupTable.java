@@ -2,6 +2,7 @@ package io.mainstay.topics.state;
 
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.topics.command.ConsumerGroupCommand;
 import io.mainstay.topics.command.ConsumerGroupCommand.Entry;
 import io.mainstay.topics.command.PartitionCommand.TransactionEnd;
@@ -93,20 +94,22 @@ final class ConsumerGroupTable {
         return all;
     }
 
-    void write(FieldWriter out) {
+    void write(FieldWriter out, StateMachine.SnapshotSink sink) {
         out.number(end).number(latest.size());
-        latest.values().forEach(record -> write(record, out));
+        latest.values().forEach(record -> write(record, out, sink));
         out.number(pendingByProducer.size());
         pendingByProducer.forEach(
                 (producer, records) -> {
                     out.number(producer).number(records.size());
-                    records.forEach(record -> write(record, out));
+                    records.forEach(record -> write(record, out, sink));
                 });
     }
 
-    private static void write(ConsumerGroupRecord record, FieldWriter out) {
+    private static void write(
+            ConsumerGroupRecord record, FieldWriter out, StateMachine.SnapshotSink sink) {
         out.number(record.number()).number(record.producerEpoch());
         out.bytes(record.key()).bytesOrNull(record.value());
+        sink.writeIfFull(out);
     }
 
     static ConsumerGroupTable read(FieldReader in) {

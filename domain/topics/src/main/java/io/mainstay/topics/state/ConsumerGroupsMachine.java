@@ -3,6 +3,7 @@ package io.mainstay.topics.state;
 import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.topics.command.ConsumerGroupCommand;
@@ -68,13 +69,13 @@ public final class ConsumerGroupsMachine implements StateMachine<ConsumerGroupCo
         for (Map.Entry<Integer, ConsumerGroupTable> entry : tables.entrySet()) {
             FieldWriter out = new FieldWriter(4096);
             out.number(entry.getKey());
-            entry.getValue().write(out);
+            entry.getValue().write(out, sink);
             sink.write(out.finish());
         }
     }
 
     @Override
-    public void restore(int version, ByteBuffer section) {
+    public void restore(int version, StoredInput section) {
         Check.that(
                 version == SNAPSHOT_VERSION,
                 "Unsupported consumer groups snapshot version %d",

@@ -1,5 +1,6 @@
 package io.mainstay.topics.state;
 
+import io.mainstay.common.StoredInput;
 import io.mainstay.common.StoredLength;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.StateMachine;
@@ -25,7 +26,6 @@ import io.mainstay.topics.view.PartitionView;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
@@ -329,7 +329,7 @@ final class PartitionState {
         compactedPrefix.write(out, withHandles);
     }
 
-    static PartitionState read(int version, ByteBuffer in, BlockStore store) {
+    static PartitionState read(int version, StoredInput in, BlockStore store) {
         PartitionState state = new PartitionState(in.getLong(), store);
         state.start = in.getLong();
         state.end = in.getLong();

@@ -1,6 +1,7 @@
 package io.mainstay.topics.state;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
@@ -239,7 +240,7 @@ public final class PartitionsMachine implements StateMachine<PartitionCommand, A
     }
 
     @Override
-    public void restore(int version, ByteBuffer section) {
+    public void restore(int version, StoredInput section) {
         Check.that(
                 version >= 1 && version <= SNAPSHOT_VERSION,
                 "Unsupported partitions snapshot version %d",

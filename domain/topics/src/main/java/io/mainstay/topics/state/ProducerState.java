@@ -1,12 +1,12 @@
 package io.mainstay.topics.state;
 
+import io.mainstay.common.StoredInput;
 import io.mainstay.topics.api.PartitionProducers.ActiveProducer;
 import io.mainstay.topics.api.ProducerTransactions.Producer;
 import io.mainstay.topics.command.BatchHeader;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 
 /// A partition's state for one idempotent producer: its latest batches, to detect duplicates and
@@ -115,7 +115,7 @@ final class ProducerState {
         }
     }
 
-    static ProducerState read(int version, ByteBuffer in) {
+    static ProducerState read(int version, StoredInput in) {
         ProducerState state = new ProducerState(in.getLong());
         if (version >= PartitionState.WITH_TRANSACTION_NUMBERS) {
             state.lastMarker = in.getLong();

@@ -4,6 +4,7 @@ import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.common.NumberedEnum;
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.topics.api.ProducerTransactions.EndReason;
@@ -168,12 +169,13 @@ public final class ProducerTransactionsMachine
                         .number(view.endReason().number());
                 out.number(view.successor().id()).number(view.successor().epoch());
             }
+            sink.writeIfFull(out);
         }
         sink.write(out.finish());
     }
 
     @Override
-    public void restore(int version, ByteBuffer section) {
+    public void restore(int version, StoredInput section) {
         Check.that(
                 version >= FIRST_VERSION && version <= SNAPSHOT_VERSION,
                 "Unsupported producer transactions snapshot version %d",

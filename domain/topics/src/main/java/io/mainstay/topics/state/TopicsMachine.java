@@ -4,6 +4,7 @@ import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
 import io.mainstay.common.QualifiedName;
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
@@ -286,7 +287,7 @@ public final class TopicsMachine implements StateMachine<TopicMetadataCommand, T
     }
 
     @Override
-    public void restore(int version, ByteBuffer section) {
+    public void restore(int version, StoredInput section) {
         Check.that(
                 version == LEGACY_SNAPSHOT || version == SNAPSHOT_VERSION,
                 "Unsupported topics snapshot version %d",

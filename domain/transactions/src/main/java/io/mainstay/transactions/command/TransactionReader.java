@@ -2,6 +2,7 @@ package io.mainstay.transactions.command;
 
 import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
+import io.mainstay.common.StoredInput;
 import io.mainstay.transactions.api.BranchLeg;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.api.GlobalTransaction.AuditEntry;
@@ -23,6 +24,10 @@ public final class TransactionReader extends FieldReader {
 
     public TransactionReader(ByteBuffer buffer) {
         super(buffer);
+    }
+
+    public TransactionReader(StoredInput input) {
+        super(input);
     }
 
     /// Reads an enum constant by its persisted number.

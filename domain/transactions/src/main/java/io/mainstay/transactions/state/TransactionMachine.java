@@ -1,6 +1,7 @@
 package io.mainstay.transactions.state;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
@@ -497,7 +498,7 @@ public final class TransactionMachine
     }
 
     @Override
-    public void restore(int version, ByteBuffer section) {
+    public void restore(int version, StoredInput section) {
         ended = new EndedTransactionQueue();
         timers = new Timers(BlockStore.NONE);
         List<GlobalTransaction> retained = new ArrayList<>();

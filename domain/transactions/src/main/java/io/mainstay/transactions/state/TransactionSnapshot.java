@@ -1,12 +1,12 @@
 package io.mainstay.transactions.state;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.group.StateMachine.SnapshotSink;
 import io.mainstay.transactions.api.GlobalTransaction;
 import io.mainstay.transactions.command.TransactionReader;
 import io.mainstay.transactions.command.TransactionWriter;
 
-import java.nio.ByteBuffer;
 import java.util.Collection;
 
 /// The snapshot format: the last transaction number, then each transaction in order of creation.
@@ -36,7 +36,7 @@ final class TransactionSnapshot {
     }
 
     /// Adds the transactions to `all` and returns the last number.
-    static long read(int version, ByteBuffer section, Collection<GlobalTransaction> all) {
+    static long read(int version, StoredInput section, Collection<GlobalTransaction> all) {
         Check.that(
                 version == WITHOUT_STATE_MACHINES || version == VERSION,
                 "Unsupported transaction snapshot version %d",

@@ -127,10 +127,8 @@ public final class GroupApplier implements RelocationSource, SnapshotSource {
         OffsetAndEpoch id = snapshots.latestFor(log.startOffset());
         applyingOffset = -1;
         snapshots.installFiles(id, machines.filesDirectories());
-        SnapshotStore.State state = snapshots.readState(id);
-        long stateBytes = state.machines().remaining();
-        machines.restore(state.machines());
-        snapshotScheduler.onRestored(stateBytes);
+        SnapshotStore.State state = snapshots.readState(id, machines::restore);
+        snapshotScheduler.onRestored(state.machineBytes());
         largeCommandReader.discard();
         lastTimeMs = state.timeMs();
         group.time.onEntryApplied(lastTimeMs, false);

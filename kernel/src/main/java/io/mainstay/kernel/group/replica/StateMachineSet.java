@@ -1,6 +1,7 @@
 package io.mainstay.kernel.group.replica;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.NewerFormatException;
 import io.mainstay.kernel.group.Proposal;
@@ -24,8 +25,10 @@ import java.util.function.IntSupplier;
 /// combines their snapshots. Confined to the apply thread.
 ///
 /// A snapshot has, for each state machine in number order: machine (1), version (1), length (4),
-/// section.
+/// section. For a section of 2 GiB or more, the length is -1 and is followed by one of 8 bytes.
 public final class StateMachineSet {
+
+    private static final int LONG_LENGTH = -1;
 
     private final TreeMap<Integer, StateMachine<?, ?>> byNumber = new TreeMap<>();
 
@@ -232,7 +235,7 @@ public final class StateMachineSet {
                 .toList();
     }
 
-    private static void writeSection(
+    private void writeSection(
             StateMachine<?, ?> machine,
             int version,
             FrozenState state,
@@ -241,12 +244,21 @@ public final class StateMachineSet {
         // An array, so that the lambdas can update it.
         long[] length = {0};
         state.snapshot(bytes -> length[0] += bytes.remaining());
-        sink.write(
-                ByteBuffer.allocate(2 + Integer.BYTES)
+        ByteBuffer header =
+                ByteBuffer.allocate(2 + Integer.BYTES + Long.BYTES)
                         .put((byte) number)
-                        .put((byte) version)
-                        .putInt(Math.toIntExact(length[0]))
-                        .flip());
+                        .put((byte) version);
+        if (length[0] <= Integer.MAX_VALUE) {
+            header.putInt((int) length[0]);
+        } else {
+            Check.that(
+                    level.getAsInt() >= FormatLevel.V0_3,
+                    "state machine %d has %d bytes of state; more than 2 GiB requires 'mainstay cluster finalize'",
+                    number,
+                    length[0]);
+            header.putInt(LONG_LENGTH).putLong(length[0]);
+        }
+        sink.write(header.flip());
         state.snapshot(
                 bytes -> {
                     length[0] -= bytes.remaining();
@@ -302,8 +314,8 @@ public final class StateMachineSet {
 
     /// Restores each state machine exactly once. One without a section in the snapshot is reset to
     /// its initial state.
-    public void restore(ByteBuffer snapshot) {
-        TreeMap<Integer, Section> sections = sections(initialState);
+    public void restore(StoredInput snapshot) {
+        TreeMap<Integer, Section> sections = sections(StoredInput.of(initialState));
         sections.putAll(sections(snapshot));
         sections.forEach(
                 (number, section) -> {
@@ -321,7 +333,7 @@ public final class StateMachineSet {
 
     /// Resets every state machine to its initial state, which frees its memory and its files.
     public void clear() {
-        restore(ByteBuffer.allocate(0));
+        restore(StoredInput.of(initialState));
     }
 
     /// Checks a section's version. Each state machine has its own versions, which only increase.
@@ -333,20 +345,22 @@ public final class StateMachineSet {
         }
     }
 
-    private static TreeMap<Integer, Section> sections(ByteBuffer snapshot) {
+    private static TreeMap<Integer, Section> sections(StoredInput rest) {
         TreeMap<Integer, Section> sections = new TreeMap<>();
-        ByteBuffer rest = snapshot.duplicate();
+
         while (rest.hasRemaining()) {
             int number = rest.get();
             int version = rest.get() & 0xff;
             int length = rest.getInt();
-            sections.put(number, new Section(version, rest.slice(rest.position(), length)));
-            rest.position(rest.position() + length);
+            sections.put(
+                    number,
+                    new Section(
+                            version, rest.split(length == LONG_LENGTH ? rest.getLong() : length)));
         }
         return sections;
     }
 
-    private record Section(int version, ByteBuffer bytes) {}
+    private record Section(int version, StoredInput bytes) {}
 
     /// Returns one digest per state machine, in number order.
     public List<Long> digests() {

@@ -1,5 +1,6 @@
 package io.mainstay.kernel.group.snapshot;
 
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.group.StateMachine.SnapshotSink;
 import io.mainstay.kernel.group.log.SnapshotManifests;
 import io.mainstay.platform.Disk;
@@ -53,7 +54,7 @@ public final class SnapshotStore implements SnapshotManifests {
 
     /// A large state is synced incrementally, because one large sync would stall the journal's
     /// syncs on the same disk.
-    private static final long SYNC_BYTES = 1 << 20;
+    static final long SYNC_BYTES = 1 << 20;
 
     private final Disk disk;
     private final String directory;
@@ -131,9 +132,8 @@ public final class SnapshotStore implements SnapshotManifests {
     /// @param timeMs the timestamp of the last entry; the next leader's time continues from it
     /// @param entryBytes total bytes of all entries up to the snapshot, which is the next payload
     ///     address, see [io.mainstay.kernel.group.PayloadStore]
-    /// @param machines the state machines' sections, see
-    ///     [io.mainstay.kernel.group.replica.StateMachineSet]
-    public record State(long timeMs, long entryBytes, ByteBuffer machines) {}
+    /// @param machineBytes the size of the state machines' sections
+    public record State(long timeMs, long entryBytes, long machineBytes) {}
 
     /// Writes the state file: timestamp (8 bytes), entry bytes (8 bytes), sections, and a CRC32C of
     /// all that (4 bytes). Durable on return.
@@ -251,32 +251,44 @@ public final class SnapshotStore implements SnapshotManifests {
         return offset > 0 && left == 0;
     }
 
-    /// Reads the state of a snapshot; empty for the initial snapshot.
+    /// Verifies the state of a snapshot and then streams it; it is empty for the initial snapshot.
     ///
+    /// @param machines reads the sections, see [io.mainstay.kernel.group.replica.StateMachineSet]
     /// @throws IOException if the file is missing or corrupt, so that the group cannot be served
-    public State readState(OffsetAndEpoch id) throws IOException {
-        String name = name(id, STATE);
+    public State readState(OffsetAndEpoch id, Consumer<StoredInput> machines) throws IOException {
         if (id.offset() == 0) {
-            return new State(0, 0, ByteBuffer.allocate(0));
+            machines.accept(StoredInput.of(ByteBuffer.allocate(0)));
+            return new State(0, 0, 0);
         }
-        ByteBuffer framed = disk.exists(name) ? read(name) : ByteBuffer.allocate(0);
-        int end = framed.limit() - Integer.BYTES;
-        if (end >= STATE_HEADER_BYTES) {
-            CRC32C crc = new CRC32C();
-            crc.update(framed.slice(0, end));
-            if ((int) crc.getValue() == framed.getInt(end)) {
-                return new State(
-                        framed.getLong(0),
-                        framed.getLong(Long.BYTES),
-                        framed.slice(STATE_HEADER_BYTES, end - STATE_HEADER_BYTES));
+        String name = name(id, STATE);
+        long size = size(name);
+        if (size >= STATE_HEADER_BYTES + Integer.BYTES) {
+            try (Disk.File file = disk.open(name, false)) {
+                if (hasValidChecksum(new StoredInput(file::read, 0, size))) {
+                    StoredInput in = new StoredInput(file::read, 0, size - Integer.BYTES);
+                    State state = new State(in.getLong(), in.getLong(), in.remaining());
+                    machines.accept(in);
+                    return state;
+                }
+            } catch (UncheckedIOException e) {
+                throw e.getCause();
             }
         }
         throw new IOException(
                 "snapshot: "
                         + disk.describe(name)
                         + " is missing or corrupt in bytes 0 to "
-                        + framed.limit()
+                        + size
                         + ": the raft group's state cannot be loaded; restore the file from a backup");
+    }
+
+    private static boolean hasValidChecksum(StoredInput file) {
+        StoredInput content = file.split(file.remaining() - Integer.BYTES);
+        CRC32C crc = new CRC32C();
+        while (content.hasRemaining()) {
+            crc.update(content.window(1));
+        }
+        return (int) crc.getValue() == file.getInt();
     }
 
     /// See [State#entryBytes].

@@ -104,6 +104,7 @@ final class SnapshotTransfer {
         private final ByteArrayOutputStream prefix = new ByteArrayOutputStream();
         private Disk.@Nullable File file;
         private long bytes;
+        private long syncedBytes;
         private boolean frozen;
 
         /// @param temporaryFile the file that receives the state
@@ -161,6 +162,10 @@ final class SnapshotTransfer {
                     file.truncate(0);
                 }
                 file.write(chunk, bytes - chunk.remaining() - prefix.size());
+                if (bytes - syncedBytes >= SnapshotStore.SYNC_BYTES) {
+                    file.sync();
+                    syncedBytes = bytes;
+                }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -1,5 +1,6 @@
 package io.mainstay.messaging.queue.state;
 
+import io.mainstay.common.StoredInput;
 import io.mainstay.common.StoredLength;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.StateMachine.PayloadSink;
@@ -183,7 +184,7 @@ final class ChunkedBodyIndex {
         return longs * Long.BYTES;
     }
 
-    void read(ByteBuffer in) {
+    void read(StoredInput in) {
         clear();
         for (long left = in.getLong(); left > 0; left--) {
             long address = in.getLong();
@@ -197,7 +198,7 @@ final class ChunkedBodyIndex {
         recomputeEarliest();
     }
 
-    private static long[] readLongs(ByteBuffer in) {
+    private static long[] readLongs(StoredInput in) {
         long[] numbers = new long[StoredLength.readLongCount(in)];
         for (int i = 0; i < numbers.length; i++) {
             numbers[i] = in.getLong();

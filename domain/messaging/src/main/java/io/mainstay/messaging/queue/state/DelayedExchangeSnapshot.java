@@ -1,10 +1,10 @@
 package io.mainstay.messaging.queue.state;
 
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.timer.Timers;
 import io.mainstay.messaging.queue.state.QueueSnapshot.Writer;
 
-import java.nio.ByteBuffer;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 
@@ -32,7 +32,7 @@ final class DelayedExchangeSnapshot {
     }
 
     static void read(
-            ByteBuffer in,
+            StoredInput in,
             TreeMap<Long, DelayedExchangeState> delays,
             Timers.Sizing shape,
             LongFunction<BlockStore> stores,

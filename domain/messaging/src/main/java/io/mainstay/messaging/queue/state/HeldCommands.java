@@ -1,5 +1,6 @@
 package io.mainstay.messaging.queue.state;
 
+import io.mainstay.common.StoredInput;
 import io.mainstay.common.StoredLength;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.group.StateMachine.PayloadSink;
@@ -13,7 +14,6 @@ import io.mainstay.messaging.queue.command.QueueCommand.Settle;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -193,7 +193,7 @@ final class HeldCommands {
         }
     }
 
-    void read(ByteBuffer in) {
+    void read(StoredInput in) {
         clear();
         for (long left = in.getLong(); left > 0; left--) {
             Key name = new Key(in.getLong(), in.getLong());
@@ -206,7 +206,7 @@ final class HeldCommands {
         }
     }
 
-    private static QueueCommand readCommand(ByteBuffer in) {
+    private static QueueCommand readCommand(StoredInput in) {
         long kind = in.getLong();
         if (kind == PUBLISH) {
             return readPublish(in);
@@ -240,13 +240,13 @@ final class HeldCommands {
         throw new IllegalArgumentException("Unknown held command kind " + kind);
     }
 
-    private static Publish readPublish(ByteBuffer in) {
+    private static Publish readPublish(StoredInput in) {
         long address = in.getLong();
         long sizes = in.getLong();
         return new Publish(address, (int) (sizes >>> 32), (int) sizes, in.getLong(), readLongs(in));
     }
 
-    private static long[] readLongs(ByteBuffer in) {
+    private static long[] readLongs(StoredInput in) {
         long[] numbers = new long[StoredLength.readLongCount(in)];
         for (int i = 0; i < numbers.length; i++) {
             numbers[i] = in.getLong();

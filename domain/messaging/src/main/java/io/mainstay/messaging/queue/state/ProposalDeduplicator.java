@@ -1,12 +1,12 @@
 package io.mainstay.messaging.queue.state;
 
 import io.mainstay.common.NumberedEnum;
+import io.mainstay.common.StoredInput;
 import io.mainstay.common.StoredLength;
 import io.mainstay.messaging.queue.command.QueueCommand.Numbered;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -161,7 +161,7 @@ final class ProposalDeduplicator {
                 });
     }
 
-    void read(ByteBuffer in) {
+    void read(StoredInput in) {
         clear();
         for (long left = in.getLong(); left > 0; left--) {
             long id = in.getLong();

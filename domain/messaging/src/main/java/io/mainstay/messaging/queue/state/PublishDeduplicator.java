@@ -1,5 +1,6 @@
 package io.mainstay.messaging.queue.state;
 
+import io.mainstay.common.StoredInput;
 import io.mainstay.common.StoredLength;
 
 import org.jspecify.annotations.Nullable;
@@ -118,10 +119,10 @@ final class PublishDeduplicator {
         }
     }
 
-    void read(ByteBuffer in) {
+    void read(StoredInput in) {
         for (long left = in.getLong(); left > 0; left--) {
             long queue = in.getLong();
-            int length = StoredLength.check(in.getLong(), 1, in);
+            int length = StoredLength.check(in.getLong(), 1, in.remaining());
             byte[] name = new byte[(length + 7) / 8 * 8];
             in.get(name);
             SequenceWindow window =

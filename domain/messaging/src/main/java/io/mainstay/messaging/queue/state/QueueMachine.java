@@ -1,6 +1,7 @@
 package io.mainstay.messaging.queue.state;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
@@ -426,7 +427,7 @@ public final class QueueMachine implements StateMachine<QueueCommand, PublishRep
     }
 
     @Override
-    public void restore(int version, ByteBuffer section) {
+    public void restore(int version, StoredInput section) {
         queues.values().forEach(queue -> queue.levels.values().forEach(PriorityLevel::releaseHeap));
         queues.clear();
         chunkedBodies.clear();

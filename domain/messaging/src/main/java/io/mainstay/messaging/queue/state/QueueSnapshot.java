@@ -1,6 +1,7 @@
 package io.mainstay.messaging.queue.state;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.blocks.BlockStore;
 import io.mainstay.kernel.group.StateMachine.SnapshotSink;
 import io.mainstay.kernel.timer.Timers;
@@ -134,7 +135,7 @@ final class QueueSnapshot {
 
     static void read(
             int version,
-            ByteBuffer in,
+            StoredInput in,
             TreeMap<Long, QueueState> queues,
             ChunkedBodyIndex chunkedBodies,
             TreeMap<Long, DelayedExchangeState> delayedExchanges,
@@ -176,7 +177,7 @@ final class QueueSnapshot {
         }
     }
 
-    private static PriorityLevel level(int version, ByteBuffer in, PriorityLevel level) {
+    private static PriorityLevel level(int version, StoredInput in, PriorityLevel level) {
         level.floor = in.getLong();
         level.tail = in.getLong();
         level.reserved = in.getLong();
@@ -217,7 +218,7 @@ final class QueueSnapshot {
         return level;
     }
 
-    private static QueueEntry entry(ByteBuffer in) {
+    private static QueueEntry entry(StoredInput in) {
         long address = in.getLong();
         long sizes = in.getLong();
         return new QueueEntry(

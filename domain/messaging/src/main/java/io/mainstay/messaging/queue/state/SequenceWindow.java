@@ -1,6 +1,7 @@
 package io.mainstay.messaging.queue.state;
 
-import java.nio.ByteBuffer;
+import io.mainstay.common.StoredInput;
+
 import java.util.Arrays;
 
 /// A sliding window of the sequences that one queue has received from one publisher. Sequences that
@@ -74,7 +75,7 @@ final class SequenceWindow {
         }
     }
 
-    void read(ByteBuffer in) {
+    void read(StoredInput in) {
         usedMs = in.getLong();
         highest = in.getLong();
         for (int i = 0; i < WORDS; i++) {

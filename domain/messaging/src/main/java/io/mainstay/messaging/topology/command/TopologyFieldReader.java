@@ -2,6 +2,7 @@ package io.mainstay.messaging.topology.command;
 
 import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
+import io.mainstay.common.StoredInput;
 import io.mainstay.messaging.message.FieldTable;
 import io.mainstay.messaging.message.FieldTableCodec;
 import io.mainstay.messaging.message.FieldTableException;
@@ -15,6 +16,10 @@ public final class TopologyFieldReader extends FieldReader {
         super(buffer);
     }
 
+    public TopologyFieldReader(StoredInput input) {
+        super(input);
+    }
+
     /// Reads the size of a list whose elements take at least one byte each.
     public int count() {
         return count(1);
@@ -22,6 +27,10 @@ public final class TopologyFieldReader extends FieldReader {
 
     public FieldTable table() {
         try {
+            load(Integer.BYTES);
+            if (buffer.remaining() >= Integer.BYTES) {
+                load(Integer.BYTES + buffer.getInt(buffer.position()));
+            }
             FieldTable table = FieldTableCodec.decode(buffer);
             return table.isEmpty() ? FieldTable.EMPTY : table;
         } catch (FieldTableException e) {

@@ -1,5 +1,6 @@
 package io.mainstay.messaging.topology.state;
 
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.cluster.SlotMap;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
@@ -217,7 +218,7 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
     }
 
     @Override
-    public void restore(int version, ByteBuffer section) {
+    public void restore(int version, StoredInput section) {
         TopologySnapshotCodec.read(version, section, state);
         changed = true;
     }

@@ -1,6 +1,7 @@
 package io.mainstay.messaging.topology.state;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.group.StateMachine.SnapshotSink;
 import io.mainstay.messaging.api.BindingView;
 import io.mainstay.messaging.api.ExchangeView;
@@ -21,7 +22,6 @@ import io.mainstay.messaging.topology.state.TopologyState.PermissionKey;
 import io.mainstay.messaging.topology.state.TopologyState.TopicPermissionKey;
 import io.mainstay.messaging.topology.view.RoutedExchange;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -250,7 +250,7 @@ final class TopologySnapshotCodec {
     }
 
     /// Replaces the state with the snapshot's content.
-    static void read(int version, ByteBuffer section, TopologyState state) {
+    static void read(int version, StoredInput section, TopologyState state) {
         Check.that(
                 version >= WITHOUT_LIMITS && version <= VERSION,
                 "Unsupported topology snapshot version %d",

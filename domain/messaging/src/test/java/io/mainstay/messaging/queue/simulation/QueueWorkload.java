@@ -2,6 +2,7 @@ package io.mainstay.messaging.queue.simulation;
 
 import static io.mainstay.kernel.group.SimHost.require;
 
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.blocks.FileBlockStore;
 import io.mainstay.kernel.group.LedgerWorkload;
 import io.mainstay.kernel.group.SimHost;
@@ -274,7 +275,7 @@ final class QueueWorkload implements SimWorkload {
         }
 
         @Override
-        public void restore(int version, ByteBuffer section) {
+        public void restore(int version, StoredInput section) {
             super.restore(version, section);
             recordedUpTo.clear();
             recordNewMessages(true);

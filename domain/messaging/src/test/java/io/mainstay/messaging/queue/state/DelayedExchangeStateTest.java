@@ -2,6 +2,7 @@ package io.mainstay.messaging.queue.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.timer.Timers;
 
 import org.junit.jupiter.api.Test;
@@ -140,7 +141,11 @@ class DelayedExchangeStateTest {
         write(state, true, bytes);
         TreeMap<Long, DelayedExchangeState> read = new TreeMap<>();
         DelayedExchangeSnapshot.read(
-                ByteBuffer.wrap(bytes.toByteArray()), read, SMALL, id -> blocks, chunkedBodies);
+                StoredInput.of(ByteBuffer.wrap(bytes.toByteArray())),
+                read,
+                SMALL,
+                id -> blocks,
+                chunkedBodies);
         DelayedExchangeState copy = read.get(ID);
         List<Long> handles = new ArrayList<>();
         copy.forEachHandle(handles::add);

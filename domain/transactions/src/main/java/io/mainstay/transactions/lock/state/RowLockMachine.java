@@ -3,6 +3,7 @@ package io.mainstay.transactions.lock.state;
 import io.mainstay.common.Check;
 import io.mainstay.common.FieldReader;
 import io.mainstay.common.FieldWriter;
+import io.mainstay.common.StoredInput;
 import io.mainstay.kernel.group.MachineId;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.transactions.api.RowLocks.LockOutcome;
@@ -157,15 +158,13 @@ public final class RowLockMachine implements StateMachine<RowLockCommand, LockOu
         owners.forEach(
                 (row, owner) -> {
                     out.text(row.database()).text(row.name()).text(owner);
-                    if (out.bytesWritten() >= 64 << 10) {
-                        sink.write(out.take());
-                    }
+                    sink.writeIfFull(out);
                 });
         sink.write(out.take());
     }
 
     @Override
-    public void restore(int version, ByteBuffer section) {
+    public void restore(int version, StoredInput section) {
         Check.that(
                 version == SNAPSHOT_VERSION, "Unsupported row lock snapshot version %d", version);
         owners.clear();
