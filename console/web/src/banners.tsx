@@ -204,5 +204,5 @@ export function SuspendedEvictions({ protection }: { protection: Protection }) {
 
 /** Links to a service in the given namespace, regardless of the selected one. */
 export function serviceLink(namespace: string, service: string): string {
-  return linkWithParams({ namespace: namespace === live.home ? "" : namespace }, "registry", service);
+  return linkWithParams({ namespace }, "registry", service);
 }

@@ -24,6 +24,11 @@ function decoded(part: string): string {
   }
 }
 
+/** Returns the namespace that the URL names, or an empty string. */
+export function requestedNamespace(): string {
+  return new URLSearchParams(parts()[1]).get("namespace") ?? "";
+}
+
 export function useHashLocation(): HashLocation {
   const [, rerender] = useReducer<number, void>((n) => n + 1, 0);
   useEffect(() => {
@@ -85,7 +90,9 @@ export function linkWithParams(params: Record<string, string>, page: string, ...
 /** Builds a link back to a list, with its last view parameters. */
 export function linkBack(page: string, ...names: string[]): string {
   const path = pathOf([page, ...names]);
-  return hashOf(path, new URLSearchParams(lastQueries.get(path) ?? ""));
+  const params = new URLSearchParams(lastQueries.get(path) ?? "");
+  params.delete("namespace");
+  return hashOf(path, params);
 }
 
 /** Builds links to a service, or to all services, that keep the view of the service list. */

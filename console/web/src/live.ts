@@ -1,5 +1,7 @@
 import { useEffect, useReducer } from "preact/hooks";
 import { api, ApiError, type Change, type Event, type History, type Instance, type Overview, type Protection, type Session } from "./api";
+import { selectNamespace } from "./api/call";
+import { requestedNamespace } from "./hash-router";
 
 type MaybeNumber = number | null;
 
@@ -57,14 +59,17 @@ export class Live {
   /** Refreshed by each successful poll. */
   session: Session | null = null;
 
-  /** The selected namespace, one of `namespaces`. */
+  /** The selected namespace. */
   namespace = "default";
+  /** The namespaces of the registry. */
   namespaces: string[] = [];
 
   private readonly listeners = new Set<() => void>();
   private stream: EventSource | null = null;
   private eventsAtMs = 0;
   private timer = 0;
+  /** The user who selected `namespace`. */
+  private selectedBy: string | null = null;
 
   start() {
     // A page in the back/forward cache would hold one of the browser's six connections. The next
@@ -92,8 +97,21 @@ export class Live {
     void this.poll();
   }
 
+  /** Selects the namespace that the URL names, if the user may access it. Otherwise the selection stays. */
+  followUrl() {
+    if (this.session === null) {
+      return;
+    }
+    const { user, home, namespaces: bound } = this.session;
+    const candidates = [requestedNamespace(), this.selectedBy === user ? this.namespace : ""];
+    const namespace = candidates.find((each) => each !== "" && (bound.length === 0 || bound.includes(each))) ?? this.home;
+    this.selectedBy = user;
+    selectNamespace(namespace === home ? "" : namespace);
+    this.choose(namespace);
+  }
+
   /** Selects another namespace and discards the changes received for the previous one. */
-  choose(namespace: string) {
+  private choose(namespace: string) {
     if (namespace === this.namespace) {
       return;
     }
@@ -116,6 +134,9 @@ export class Live {
 
   /** The virtual host to show if the URL names none. A team's has the name of its namespace. */
   get defaultVhost(): string {
+    if (this.namespace !== this.home) {
+      return this.namespace === "default" ? "/" : this.namespace;
+    }
     const session = this.session;
     return session !== null && session.namespaces.length > 0 && session.home !== "default" ? session.home : "/";
   }
@@ -158,7 +179,8 @@ export class Live {
         api.namespaces(),
       ]);
       this.session = session;
-      this.updateNamespaces(namespaces.map((each) => each.namespace));
+      this.namespaces = namespaces.map((each) => each.namespace);
+      this.followUrl();
       this.update(overview, protection);
     } catch (failure) {
       if (failure instanceof ApiError && failure.status === 401) {
@@ -169,16 +191,6 @@ export class Live {
     }
     this.notify();
     this.timer = setTimeout(() => void this.poll(), POLL_INTERVAL_MS);
-  }
-
-  /** Keeps the selected namespace while the user may access it, even if it becomes empty. */
-  private updateNamespaces(visible: string[]) {
-    const bound = this.session?.namespaces ?? [];
-    const isStillValid = visible.includes(this.namespace) || (bound.length === 0 && this.connection === "live");
-    if (!isStillValid) {
-      this.choose(visible[0] ?? "default");
-    }
-    this.namespaces = visible.includes(this.namespace) ? visible : [...visible, this.namespace].sort();
   }
 
   private update(overview: Overview, protection: Protection) {

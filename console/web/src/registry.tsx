@@ -1,23 +1,21 @@
 import { useEffect } from "preact/hooks";
-import { linkWithParams, useHashLocation, useServiceLink } from "./hash-router";
+import { useServiceLink } from "./hash-router";
 import { api, type Page, type Protection, type Service } from "./api";
 import { Changes } from "./registry-changes";
 import { count, pluralize } from "./format";
 import { usePolled } from "./polling";
 import { Instances } from "./instances";
-import { live, useLive } from "./live";
+import { useLive } from "./live";
 import { ProtectionBanner, protectedScopes, NoService } from "./banners";
 import { SortableHeading, Pager, pageOf, useListControls, type ListControls } from "./paging";
 import { Search, onRowKeyDown } from "./search";
 import { Subscribers } from "./subscribers";
-import { plainText, Text } from "./text";
+import { Text } from "./text";
 
 export function Registry({ selected }: { selected: string | null }) {
   const { overview, protection, epoch, namespace } = useLive();
-  const requested = useHashLocation().params.get("namespace");
   const list = useListControls("name");
   const { value: services } = usePolled("services of " + namespace, () => api.services(namespace), epoch);
-  useEffect(() => live.choose(requested ?? live.home), [requested]);
   useEffect(() => {
     if (selected !== null && innerWidth < 900) {
       scrollTo(0, 0);
@@ -40,7 +38,6 @@ export function Registry({ selected }: { selected: string | null }) {
           {pluralize(services.length, "service")}, {pluralize(sum(services, "instances"), "instance")},{" "}
           {count(sum(services, "up"))} up
         </p>
-        <Namespaces />
         <Search label="Find a service" value={list.part.name} onInput={list.find} />
       </div>
       <ProtectionBanner protection={protection} />
@@ -66,35 +63,6 @@ export function Registry({ selected }: { selected: string | null }) {
 
 function sum(services: Service[], what: "instances" | "up"): number {
   return services.reduce((total, each) => total + each[what], 0);
-}
-
-/**
- * The namespace selector, shown only if there are several. Clients choose the names, so they are
- * rendered as plain text.
- */
-function Namespaces() {
-  const { namespace, namespaces } = useLive();
-  if (namespaces.length < 2) {
-    return null;
-  }
-  return (
-    <label class="namespace">
-      Namespace{" "}
-      <select
-        value={namespace}
-        onChange={(event) => {
-          const chosen = event.currentTarget.value;
-          location.hash = linkWithParams({ namespace: chosen === live.home ? "" : chosen }, "registry");
-        }}
-      >
-        {namespaces.map((each) => (
-          <option key={each} value={each}>
-            {plainText(each)}
-          </option>
-        ))}
-      </select>
-    </label>
-  );
 }
 
 interface ServicesProps {

@@ -33,7 +33,7 @@ const READ_TIMEOUT_MS = 5_000;
 /** Writes wait for the disk, and a move waits for it for each of its messages. */
 const WRITE_TIMEOUT_MS = 30_000;
 
-/** The paths of the resources that are in the selected namespace. The registry has its own selection. */
+/** The paths of the resources that are in the selected namespace. Registry calls name it themselves. */
 const NAMESPACED = /^(messaging\/(topics|groups)|coordination|transactions|gateway\/routes)\b/;
 
 let selectedNamespace = "";

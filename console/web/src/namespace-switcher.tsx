@@ -1,0 +1,55 @@
+import { useEffect } from "preact/hooks";
+import { api } from "./api";
+import { linkWithParams, requestedNamespace, setViewParams } from "./hash-router";
+import { live, useLive } from "./live";
+import { usePolled } from "./polling";
+import { plainText } from "./text";
+
+const POLL_INTERVAL_MS = 5_000;
+
+/**
+ * Returns the namespace of all pages. It is kept in the URL unless it is the user's home, so that a
+ * reload or a shared link shows the same data.
+ */
+export function useSelectedNamespace(): string {
+  // Before the page renders, because it requests its data as soon as it is mounted.
+  live.followUrl();
+  useEffect(() => {
+    live.followUrl();
+    if (live.session !== null && (requestedNamespace() || live.home) !== live.namespace) {
+      setViewParams({ namespace: live.namespace }, false);
+    }
+  });
+  return live.namespace;
+}
+
+/**
+ * Selects the namespace, if there is a choice. Registry clients can use one that was never created.
+ *
+ * @param page the page whose start opens after a change
+ */
+export function NamespaceSwitcher({ page }: { page: string }) {
+  const { needsUser, namespace, namespaces, home } = useLive();
+  const { value: created } = usePolled("namespaces " + needsUser, needsUser ? async () => [] : api.createdNamespaces, 0, POLL_INTERVAL_MS);
+  const choices = [...new Set([...(created ?? []), ...namespaces, home, namespace])].sort();
+  if (choices.length === 1 && namespace === "default") {
+    return null;
+  }
+  const choose = (chosen: string) => {
+    // Names the current namespace in the history, for the Back button.
+    setViewParams({ namespace }, false);
+    location.hash = linkWithParams({ namespace: chosen }, page);
+  };
+  return (
+    <label class="namespace">
+      <span class="section">Namespace</span>
+      <select value={namespace} onChange={(event) => choose(event.currentTarget.value)}>
+        {choices.map((each) => (
+          <option key={each} value={each}>
+            {plainText(each)}
+          </option>
+        ))}
+      </select>
+    </label>
+  );
+}
