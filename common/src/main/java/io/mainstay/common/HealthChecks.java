@@ -41,4 +41,11 @@ public final class HealthChecks {
     public List<Registration> all() {
         return List.copyOf(all);
     }
+
+    /// Names an object of a namespace as a subject.
+    public static String subject(String namespace, String name) {
+        return namespace.equals(NamespaceName.DEFAULT)
+                ? "'" + name + "'"
+                : "'%s' in namespace '%s'".formatted(name, namespace);
+    }
 }

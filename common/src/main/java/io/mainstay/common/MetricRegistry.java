@@ -10,6 +10,10 @@ import java.util.function.DoubleSupplier;
 /// Names that clients choose may be labels only in a [Family], whose number of series is limited.
 public interface MetricRegistry {
 
+    /// The label of a namespace. On Kubernetes, Prometheus uses `namespace` for that of the pod.
+    /// A scrape has only the series of the namespaces that its user may access.
+    String NAMESPACE_LABEL = "mainstay_namespace";
+
     /// Registers a gauge, whose value can rise and fall.
     ///
     /// @param value read at each scrape, on any thread; must not block

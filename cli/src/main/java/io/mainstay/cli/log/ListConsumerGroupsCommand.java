@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 /// `mainstay group list`
 @Command(
         name = "list",
-        description = "Lists the consumer groups.",
+        description = "Lists the consumer groups with their lag, in records and in seconds.",
         footerHeading = "%nExamples:%n",
         footer = {"  mainstay group list"})
 final class ListConsumerGroupsCommand extends AdminCommand {
@@ -33,13 +33,24 @@ final class ListConsumerGroupsCommand extends AdminCommand {
     }
 
     private static TextTable table(@Nullable Object response) {
-        TextTable table = new TextTable("group", "state", "protocol");
+        TextTable table =
+                new TextTable("group", "state", "protocol", "members", "lag", "lag-seconds");
         for (Object item : CliJson.list(response, "items")) {
             table.row(
                     CliJson.member(item, "name"),
                     CliJson.member(item, "state"),
-                    CliJson.member(item, "protocol"));
+                    CliJson.member(item, "protocol"),
+                    known(item, "members", 1),
+                    known(item, "lag", 1),
+                    known(item, "lagMs", 1_000));
         }
         return table;
+    }
+
+    /// Returns a field in the given unit; `null` if the node does not know it.
+    static @Nullable Long known(@Nullable Object item, String field, long unit) {
+        return CliJson.member(item, field) instanceof Number value && value.longValue() >= 0
+                ? value.longValue() / unit
+                : null;
     }
 }

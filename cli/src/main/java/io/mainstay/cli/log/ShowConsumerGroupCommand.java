@@ -38,14 +38,16 @@ final class ShowConsumerGroupCommand extends AdminCommand {
     }
 
     private static TextTable table(@Nullable Object response) {
-        TextTable table = new TextTable("topic", "partition", "offset", "end", "lag");
+        TextTable table =
+                new TextTable("topic", "partition", "offset", "end", "lag", "lag-seconds");
         for (Object item : CliJson.list(response, "positions")) {
             table.row(
                     CliJson.member(item, "topic"),
                     CliJson.member(item, "partition"),
                     CliJson.member(item, "offset"),
                     CliJson.member(item, "end"),
-                    CliJson.member(item, "lag"));
+                    CliJson.member(item, "lag"),
+                    ListConsumerGroupsCommand.known(item, "lagMs", 1_000));
         }
         return table;
     }

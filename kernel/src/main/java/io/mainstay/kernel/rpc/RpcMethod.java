@@ -92,6 +92,9 @@ public record RpcMethod<Q, A>(
         public static final int REGISTRY_CLIENT_LOAD = 190;
 
         public static final int HEALTH_FINDINGS = 234;
+        public static final int TOPIC_UNREAD_TIMES = 235;
+        public static final int TOPIC_DESCRIBE_GROUPS = 236;
+        public static final int GATEWAY_STATS = 237;
 
         private Numbers() {}
     }

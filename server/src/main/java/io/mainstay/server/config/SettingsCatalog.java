@@ -1,5 +1,6 @@
 package io.mainstay.server.config;
 
+import io.mainstay.common.BacklogTrend;
 import io.mainstay.common.Check;
 import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.common.setting.Setting;
@@ -347,5 +348,6 @@ public final class SettingsCatalog {
                         1_000,
                         1_000_000,
                         "Maximum number of series of one metric that is labelled by topic, consumer group or route; further series are omitted and counted in mainstay_metrics_dropped_series."));
+        to.add(BacklogTrend.WINDOW);
     }
 }

@@ -102,7 +102,7 @@ public final class ClusterFindings {
     }
 
     /// Returns the findings about this node, and the merged findings about replicated objects.
-    List<ProblemJson> ofThisNodeAndCluster() {
+    List<ProblemJson> ofThisNodeAndCluster(boolean withSubjects) {
         Map<String, HealthFinding> byCode = new TreeMap<>();
         Stream<HealthFinding> reported =
                 remote.values().stream()
@@ -110,11 +110,11 @@ public final class ClusterFindings {
                         .filter(finding -> !finding.isNodeScoped());
         Stream.concat(local.stream(), reported)
                 .forEach(finding -> byCode.merge(finding.code(), finding, HealthFinding::merge));
-        return byCode.values().stream().map(finding -> finding.toJson("")).toList();
+        return byCode.values().stream().map(finding -> finding.toJson("", withSubjects)).toList();
     }
 
     /// Returns the findings about other nodes. Nodes with the same finding share one problem.
-    List<ProblemJson> ofOtherNodes(IntFunction<String> nodeName) {
+    List<ProblemJson> ofOtherNodes(IntFunction<String> nodeName, boolean withSubjects) {
         Map<HealthFinding, List<String>> nodes = new LinkedHashMap<>();
         remote.forEach(
                 (node, report) -> {
@@ -129,7 +129,9 @@ public final class ClusterFindings {
         nodes.forEach(
                 (finding, names) -> {
                     String noun = names.size() == 1 ? "Node " : "Nodes ";
-                    problems.add(finding.toJson(noun + GroupContents.abbreviate(names) + ": "));
+                    problems.add(
+                            finding.toJson(
+                                    noun + GroupContents.abbreviate(names) + ": ", withSubjects));
                 });
         return problems;
     }

@@ -59,7 +59,10 @@ record HealthFinding(
                 Stream.concat(examples.stream(), added.stream()).limit(MAX_EXAMPLES).toList());
     }
 
-    ProblemJson toJson(String prefix) {
+    ProblemJson toJson(String prefix, boolean withSubjects) {
+        if (!withSubjects) {
+            return new ProblemJson(code, prefix + problem, advice);
+        }
         String named = examples.isEmpty() ? "" : ": " + String.join(", ", examples);
         String more = count > examples.size() ? " and " + (count - examples.size()) + " more" : "";
         return new ProblemJson(code, prefix + problem + named + more, advice);

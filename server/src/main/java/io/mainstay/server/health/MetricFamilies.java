@@ -1,6 +1,7 @@
 package io.mainstay.server.health;
 
 import io.mainstay.common.LatencyHistogram;
+import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.MetricRegistry.Family;
 import io.mainstay.common.MetricRegistry.Metric;
 import io.prometheus.metrics.model.registry.Collector;
@@ -21,6 +22,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /// Exports metrics whose series change while the node runs, and limits their cardinality.
@@ -37,6 +40,9 @@ final class MetricFamilies {
                     .mapToDouble(LatencyHistogram::boundSeconds)
                     .toArray();
 
+    /// The namespaces that the current scrape may show.
+    private static final ScopedValue<Predicate<String>> VISIBLE = ScopedValue.newInstance();
+
     private final PrometheusRegistry registry;
     private final int maxSeries;
     private final Map<String, Long> droppedByName = new ConcurrentHashMap<>();
@@ -50,6 +56,11 @@ final class MetricFamilies {
     /// Returns the number of series that the latest scrape omitted.
     long droppedSeries() {
         return droppedByName.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /// Runs a scrape of the registry that omits the series of other namespaces.
+    static String restrictedTo(Predicate<String> namespaces, Supplier<String> scrape) {
+        return ScopedValue.where(VISIBLE, namespaces).call(scrape::get);
     }
 
     void gauges(Metric metric, Family<Number> family) {
@@ -117,6 +128,10 @@ final class MetricFamilies {
         try {
             family.collect(
                     (labels, value) -> {
+                        String namespace = labels.get(MetricRegistry.NAMESPACE_LABEL);
+                        if (namespace != null && !VISIBLE.get().test(namespace)) {
+                            return;
+                        }
                         if (values.size() < maxSeries / seriesPerValue) {
                             Labels.Builder all = Labels.builder();
                             metric.labels().forEach(all::label);

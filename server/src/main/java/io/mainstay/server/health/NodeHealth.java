@@ -110,14 +110,18 @@ public record NodeHealth(
         ALERTED_CODES.forEach(code -> presence.put(code, false));
         findings.codes().forEach(code -> presence.put(code, false));
         builtInProblems().forEach(problem -> presence.replace(problem.code(), true));
-        findings.ofThisNodeAndCluster().forEach(problem -> presence.put(problem.code(), true));
+        findings.ofThisNodeAndCluster(false).forEach(problem -> presence.put(problem.code(), true));
         return presence;
     }
 
     List<ProblemJson> problems() {
+        return problems(true);
+    }
+
+    List<ProblemJson> problems(boolean withSubjects) {
         List<ProblemJson> problems = builtInProblems();
-        problems.addAll(findings.ofThisNodeAndCluster());
-        problems.addAll(findings.ofOtherNodes(cluster::displayName));
+        problems.addAll(findings.ofThisNodeAndCluster(withSubjects));
+        problems.addAll(findings.ofOtherNodes(cluster::displayName, withSubjects));
         return problems;
     }
 

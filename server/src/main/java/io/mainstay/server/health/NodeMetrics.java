@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.DoubleSupplier;
+import java.util.function.Predicate;
 
 /// The node's Prometheus metrics.
 public final class NodeMetrics implements MetricRegistry, AutoCloseable {
@@ -282,8 +283,8 @@ public final class NodeMetrics implements MetricRegistry, AutoCloseable {
     }
 
     /// Returns all metrics in the Prometheus text format.
-    String scrape() {
-        return meters.scrape();
+    String scrape(Predicate<String> namespaces) {
+        return MetricFamilies.restrictedTo(namespaces, meters::scrape);
     }
 
     @Override

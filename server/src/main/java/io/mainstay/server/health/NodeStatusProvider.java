@@ -4,6 +4,7 @@ import io.mainstay.head.base.NodeStatus;
 import io.mainstay.head.base.ProcessStats;
 import io.mainstay.head.base.status.HistoryJson;
 import io.mainstay.head.base.status.NodeSummaryJson;
+import io.mainstay.head.base.status.ProblemJson;
 import io.mainstay.kernel.cluster.Impairment;
 import io.mainstay.kernel.cluster.VitalsMonitor;
 import io.mainstay.server.history.NodeHistory;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /// Provides the node's status to the heads (protocol listeners).
 ///
@@ -32,7 +34,7 @@ public record NodeStatusProvider(
         VitalsMonitor vitals,
         long diskLimitBytes,
         ProcessProbe probe,
-        @Nullable Instant certificateExpiry)
+        NodeHealth health)
         implements NodeStatus {
 
     @Override
@@ -61,8 +63,18 @@ public record NodeStatusProvider(
     }
 
     @Override
-    public String metrics() {
-        return nodeMetrics.scrape();
+    public String metrics(Predicate<String> namespaces) {
+        return nodeMetrics.scrape(namespaces);
+    }
+
+    @Override
+    public List<ProblemJson> problemsWithoutSubjects() {
+        return health.problems(false);
+    }
+
+    @Override
+    public @Nullable Instant certificateExpiry() {
+        return health.certificateExpiry();
     }
 
     @Override

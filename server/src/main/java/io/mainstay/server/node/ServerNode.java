@@ -265,7 +265,7 @@ public final class ServerNode implements StartedNode {
                         vitals,
                         config.journal().watermarkBytes(),
                         new ProcessProbe(core.journal(), new JvmMemoryProbe()),
-                        health.certificateExpiry()));
+                        health));
         services.register(NodeBackup.class, backupWriter);
         services.register(Vertx.class, vertx);
         registerOutboundServices(config, core, vertx);

@@ -1,25 +1,29 @@
 package io.mainstay.gateway.route;
 
-import java.util.concurrent.atomic.AtomicLongArray;
+import io.mainstay.common.LatencyHistogram;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.concurrent.atomic.LongAdder;
 
 /// The request metrics of one route since this node started. Thread-safe; recording never blocks.
 public final class RouteMetrics {
 
-    /// The number of latency buckets. Their upper bounds double from 250 µs, and the last one is
-    /// unbounded.
-    private static final int BUCKETS = 20;
-
-    private static final long FIRST_BUCKET_MICROS = 250;
-
     private final LongAdder[] byStatusClass = new LongAdder[6];
     private final LongAdder inFlight = new LongAdder();
     private final LongAdder retries = new LongAdder();
-    private final LongAdder totalMicros = new LongAdder();
+
     private final RetryBudget retryBudget = new RetryBudget();
-    private final AtomicLongArray latencyHistogram = new AtomicLongArray(BUCKETS);
+    private final LatencyHistogram latency = new LatencyHistogram();
+    private final @Nullable RouteMetrics total;
 
     public RouteMetrics() {
+        this(null);
+    }
+
+    /// @param total also counts this route's requests, and keeps them when the route is removed
+    public RouteMetrics(@Nullable RouteMetrics total) {
+        this.total = total;
         for (int i = 0; i < byStatusClass.length; i++) {
             byStatusClass[i] = new LongAdder();
         }
@@ -27,6 +31,9 @@ public final class RouteMetrics {
 
     public void onRequestStart() {
         inFlight.increment();
+        if (total != null) {
+            total.onRequestStart();
+        }
     }
 
     /// @param status the response status; 0 if the client disconnected before the response
@@ -34,10 +41,10 @@ public final class RouteMetrics {
     public void onRequestEnd(int status, long latencyNanos) {
         inFlight.decrement();
         byStatusClass[Math.clamp(status / 100, 0, 5)].increment();
-        long latencyMicros = latencyNanos / 1_000;
-        totalMicros.add(latencyMicros);
-        int bucket = 64 - Long.numberOfLeadingZeros(latencyMicros / FIRST_BUCKET_MICROS);
-        latencyHistogram.incrementAndGet(Math.min(bucket, BUCKETS - 1));
+        latency.record(latencyNanos);
+        if (total != null) {
+            total.onRequestEnd(status, latencyNanos);
+        }
     }
 
     public RetryBudget retryBudget() {
@@ -46,6 +53,9 @@ public final class RouteMetrics {
 
     public void onRetry() {
         retries.increment();
+        if (total != null) {
+            total.onRetry();
+        }
     }
 
     public long inFlight() {
@@ -69,36 +79,7 @@ public final class RouteMetrics {
         return sum;
     }
 
-    public double totalSeconds() {
-        return totalMicros.sum() / 1e6;
-    }
-
-    /// Returns the request count per latency bucket: up to 0.25 ms, 0.5 ms, 1 ms and so on. The
-    /// last bucket is unbounded.
-    public long[] latencyHistogram() {
-        long[] counts = new long[BUCKETS];
-        for (int i = 0; i < BUCKETS; i++) {
-            counts[i] = latencyHistogram.get(i);
-        }
-        return counts;
-    }
-
-    /// Returns a latency percentile in milliseconds, rounded up to a bucket bound; 0 if there were
-    /// no requests.
-    ///
-    /// @param quantile 0 to 1
-    public double percentileMs(double quantile) {
-        long total = 0;
-        for (int i = 0; i < BUCKETS; i++) {
-            total += latencyHistogram.get(i);
-        }
-        long seen = 0;
-        for (int i = 0; i < BUCKETS; i++) {
-            seen += latencyHistogram.get(i);
-            if (total > 0 && seen >= total * quantile) {
-                return FIRST_BUCKET_MICROS * (1L << i) / 1_000.0;
-            }
-        }
-        return 0;
+    public LatencyHistogram latency() {
+        return latency;
     }
 }

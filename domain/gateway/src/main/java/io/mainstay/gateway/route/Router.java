@@ -15,10 +15,12 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Matches requests against the compiled routes of a [RoutePlan] (the gateway's complete
 /// configuration). Immutable and shared by all threads: a change creates a new router, and a
@@ -135,8 +137,31 @@ public final class Router {
         if (service == null || !isRegistered.test(service.toUpperCase(Locale.ROOT))) {
             return declared;
         }
-        return discoveredRoutes.computeIfAbsent(
-                service, name -> builder.apply(locator.definition(name)));
+        return discover(service);
+    }
+
+    /// Returns the discovery locator's route to a service, which [#allRoutes] includes from then on.
+    public @Nullable Route discover(String service) {
+        return locator.isEnabled()
+                ? discoveredRoutes.computeIfAbsent(
+                        service, name -> builder.apply(locator.definition(name)))
+                : null;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // A declared route may have the same id and definition.
+    public boolean isDiscovered(Route route) {
+        return discoveredRoutes.get(route.id()) == route;
+    }
+
+    /// Returns the declared routes in match order, and then the discovered ones by id. A discovered
+    /// route with the id of a declared one shares its metrics, and is omitted.
+    public List<Route> allRoutes() {
+        if (discoveredRoutes.isEmpty()) {
+            return routes;
+        }
+        Map<String, Route> discovered = new TreeMap<>(discoveredRoutes);
+        routes.forEach(route -> discovered.remove(route.id()));
+        return Stream.concat(routes.stream(), discovered.values().stream()).toList();
     }
 
     private static boolean yieldsToDiscovery(Route route) {

@@ -1,18 +1,22 @@
 package io.mainstay.gateway.service;
 
 import io.mainstay.common.Check;
+import io.mainstay.common.HealthChecks;
+import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.common.setting.Setting.Type;
 import io.mainstay.gateway.api.Gateway;
-import io.mainstay.gateway.route.Route;
+import io.mainstay.gateway.api.GatewayStats;
 import io.mainstay.gateway.state.GatewayMachine;
 import io.mainstay.kernel.domain.Domain;
 import io.mainstay.kernel.domain.DomainContext;
 import io.mainstay.kernel.domain.DomainFactory;
+import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
+import io.mainstay.kernel.rpc.PeerRpc;
 import io.mainstay.platform.OperatorFile;
 import io.mainstay.platform.Threads.Handle;
 
@@ -38,6 +42,7 @@ public final class GatewayDomain implements Domain {
     private final GatewayMachine machine = new GatewayMachine();
     private final DomainContext context;
     private @Nullable GatewayService service;
+    private @Nullable GatewayMonitor monitor;
     private @Nullable Handle pollTask;
 
     private GatewayDomain(DomainContext context) {
@@ -74,6 +79,14 @@ public final class GatewayDomain implements Domain {
                 GatewayService.open(context.platform().threads(), groups.meta(), machine);
         service = started;
         context.services().register(Gateway.class, started);
+        GatewayStatsService stats =
+                new GatewayStatsService(
+                        started::router,
+                        context.services().get(PeerRpc.class),
+                        () -> context.placement().placement().level() >= FormatLevel.V0_3);
+        context.services().register(GatewayStats.class, stats);
+        monitor = new GatewayMonitor(started, stats);
+        monitor.registerCheck(context.services().get(HealthChecks.class));
         context.settings()
                 .path(CONFIG.key())
                 .ifPresent(
@@ -92,14 +105,17 @@ public final class GatewayDomain implements Domain {
     }
 
     @Override
+    public void registerMetrics(MetricRegistry meters) {
+        Check.present(monitor, "The gateway domain is not started").registerMetrics(meters);
+    }
+
+    @Override
     public Map<String, Object> overview() {
-        List<Route> routes =
-                Check.present(service, "The gateway domain is not started").router().routes();
+        GatewayService gateway = Check.present(service, "The gateway domain is not started");
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("routes", routes.size());
-        fields.put(
-                "requests", routes.stream().mapToLong(route -> route.metrics().requests()).sum());
-        fields.put("running", routes.stream().mapToLong(route -> route.metrics().inFlight()).sum());
+        fields.put("routes", gateway.router().routes().size());
+        fields.put("requests", gateway.total().requests());
+        fields.put("running", gateway.total().inFlight());
         return fields;
     }
 

@@ -14,6 +14,7 @@ import io.mainstay.gateway.command.GatewayCommandCodec;
 import io.mainstay.gateway.plan.GatewayLimits;
 import io.mainstay.gateway.plan.RouteDefinition;
 import io.mainstay.gateway.plan.RoutePlan;
+import io.mainstay.gateway.route.Route;
 import io.mainstay.gateway.route.RouteMetrics;
 import io.mainstay.gateway.route.RoutePlanError;
 import io.mainstay.gateway.route.Router;
@@ -55,6 +56,7 @@ public final class GatewayService implements Gateway {
     private final GatewayMachine machine;
     private final CommandWriter<GatewayOutcome> commands;
     private final Threads threads;
+    private final RouteMetrics total = new RouteMetrics();
     private final Map<String, RouteMetrics> metrics = new ConcurrentHashMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Queue<PendingChange> pendingChanges = new ConcurrentLinkedQueue<>();
@@ -111,16 +113,23 @@ public final class GatewayService implements Gateway {
                     version.revision(),
                     messages(result.problems()));
         }
+        if (ready.plan().settings().equals(previous.plan().settings())) {
+            previous.allRoutes().stream()
+                    .filter(previous::isDiscovered)
+                    .forEach(route -> ready.discover(route.id()));
+        }
         metrics.keySet()
-                .retainAll(
-                        version.plan().routes().stream()
-                                .map(RouteDefinition::id)
-                                .collect(Collectors.toSet()));
+                .retainAll(ready.allRoutes().stream().map(Route::id).collect(Collectors.toSet()));
         return ready;
     }
 
     private RouteMetrics metricsFor(String id) {
-        return metrics.computeIfAbsent(id, _ -> new RouteMetrics());
+        return metrics.computeIfAbsent(id, _ -> new RouteMetrics(total));
+    }
+
+    /// Returns the metrics of all routes, including removed ones.
+    RouteMetrics total() {
+        return total;
     }
 
     /// Called on the apply thread, so it only hands the work over to another thread.

@@ -79,6 +79,14 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
                                 .<Result<List<Group>>>thenApply(Result.Applied::new)
                                 .exceptionally(_ -> LeaderCalls.notLeader(led.id()))
                                 .thenAccept(done));
+        leaders.serve(
+                ConsumerGroupRpcs.DESCRIBE_IN_PARTITIONS,
+                (led, request, done) ->
+                        locals.apply(request.namespace())
+                                .describeIn(request.partitions())
+                                .<Result<List<Details>>>thenApply(Result.Applied::new)
+                                .exceptionally(_ -> LeaderCalls.notLeader(led.id()))
+                                .thenAccept(done));
         rpc.serve(
                 ConsumerGroupRpcs.DESCRIBE,
                 (_, group, done) ->
@@ -153,21 +161,41 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
         if (namespace.equals(NamespaceName.DEFAULT) && !isFinalized.getAsBoolean()) {
             return listOnAllNodes();
         }
+        return gather(ConsumerGroupRpcs.LIST_IN_PARTITIONS)
+                .thenApply(ClusterConsumerGroupAdmin::sorted);
+    }
+
+    /// Describes all groups, or fails.
+    CompletableFuture<List<Details>> describeAll() {
+        if (!isFinalized.getAsBoolean()) {
+            return list().thenCompose(
+                            groups -> LocalConsumerGroupAdmin.describeEach(groups, this::describe));
+        }
+        return gather(ConsumerGroupRpcs.DESCRIBE_IN_PARTITIONS)
+                .thenCompose(
+                        lists ->
+                                local.withEndOffsets(
+                                        lists.stream().flatMap(List::stream).toList()));
+    }
+
+    private <A> CompletableFuture<Collection<A>> gather(
+            RpcMethod<ConsumerGroupRpcs.ListRequest, A> method) {
         return local.topicStore()
                 .awaitCurrentTopics()
                 .thenCompose(
                         current ->
                                 current
-                                        ? listAtLeaders()
+                                        ? callLeaders(method)
                                         : CompletableFuture.failedFuture(unavailable()));
     }
 
-    /// Lists each partition exactly once, even while its coordinator changes.
-    private CompletableFuture<List<Group>> listAtLeaders() {
+    /// Covers each partition exactly once, even while its coordinator changes.
+    private <A> CompletableFuture<Collection<A>> callLeaders(
+            RpcMethod<ConsumerGroupRpcs.ListRequest, A> method) {
         TopicView topic = local.topicStore().topics().topic(ConsumerGroupCoordinator.TOPIC);
         List<Integer> raftGroups = topic == null ? List.of() : topic.raftGroups();
-        CompletableFuture<GroupResponses<List<Group>>> gathered = new CompletableFuture<>();
-        GroupResponses.<List<Group>>gather(
+        CompletableFuture<GroupResponses<A>> gathered = new CompletableFuture<>();
+        GroupResponses.<A>gather(
                 raftGroups,
                 (raftGroup, done) -> {
                     List<Integer> partitions =
@@ -177,7 +205,7 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
                                     .toList();
                     leaders.callIdempotent(
                             raftGroup,
-                            ConsumerGroupRpcs.LIST_IN_PARTITIONS,
+                            method,
                             new ConsumerGroupRpcs.ListRequest(namespace, partitions),
                             done);
                 },
@@ -187,7 +215,7 @@ final class ClusterConsumerGroupAdmin implements ConsumerGroupAdmin {
                     if (!responses.isComplete()) {
                         throw unavailable();
                     }
-                    return sorted(responses.byGroup().values());
+                    return responses.byGroup().values();
                 });
     }
 

@@ -331,6 +331,16 @@ public final class ConsumerGroupCoordinator {
         return clusterAdmin == null ? localAdmin() : clusterAdmin;
     }
 
+    /// Describes all groups of the cluster, or fails.
+    public CompletableFuture<List<ConsumerGroupAdmin.Details>> describeAll() {
+        return clusterAdmin == null ? describeLocal() : clusterAdmin.describeAll();
+    }
+
+    /// Describes the available groups that this node coordinates.
+    public CompletableFuture<List<ConsumerGroupAdmin.Details>> describeLocal() {
+        return localAdmin().describeAvailable();
+    }
+
     LocalConsumerGroupAdmin localAdmin() {
         return new LocalConsumerGroupAdmin(service(), offsets, topicStore, this::ensureTopic);
     }

@@ -75,6 +75,17 @@ final class ConsumerGroupRpcs {
                             in -> new ListRequest(in.text(), FieldLists.readInts(in))),
                     LIST.responseCodec());
 
+    /// Like [#LIST_IN_PARTITIONS], but describes the groups, without end offsets.
+    static final RpcMethod<ListRequest, List<Details>> DESCRIBE_IN_PARTITIONS =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.TOPIC_DESCRIBE_GROUPS,
+                    2 * RpcMethod.DEFAULT_TIMEOUT_MS,
+                    LIST_IN_PARTITIONS.requestCodec(),
+                    codec(
+                            (out, groups) ->
+                                    FieldLists.write(out, groups, ConsumerGroupRpcs::write),
+                            in -> FieldLists.read(in, ConsumerGroupRpcs::readDetails)));
+
     static final RpcMethod<String, Details> DESCRIBE =
             new RpcMethod<>(
                     RpcMethod.Numbers.LOG_GROUP,

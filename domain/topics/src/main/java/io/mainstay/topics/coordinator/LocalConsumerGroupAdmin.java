@@ -30,8 +30,12 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// A [ConsumerGroupAdmin] for the groups that this node coordinates, backed by Kafka's coordinator
 /// service.
@@ -43,6 +47,8 @@ record LocalConsumerGroupAdmin(
         TopicStore topicStore,
         Supplier<CompletableFuture<Boolean>> ensureTopic)
         implements ConsumerGroupAdmin {
+
+    private static final int MAX_CONCURRENT_DESCRIBES = 64;
 
     private static final Comparator<GroupOffset> BY_PARTITION =
             Comparator.comparing(GroupOffset::topic).thenComparingInt(GroupOffset::partition);
@@ -103,14 +109,56 @@ record LocalConsumerGroupAdmin(
         if (topicStore.topics().topic(ConsumerGroupCoordinator.TOPIC) == null) {
             return CompletableFuture.completedFuture(new Details(name, List.of(), List.of()));
         }
+        return describeWithoutEnds(name)
+                .thenCompose(group -> withEndOffsets(List.of(group)))
+                .thenApply(List::getFirst);
+    }
+
+    private CompletableFuture<Details> describeWithoutEnds(String name) {
         return members(name)
                 .thenCombine(
                         groupOffsets(name)
                                 .thenCombine(
                                         shareGroupOffsets(name),
-                                        LocalConsumerGroupAdmin::firstNonEmpty)
-                                .thenCompose(this::withEndOffsets),
+                                        LocalConsumerGroupAdmin::firstNonEmpty),
                         (members, groupOffsets) -> new Details(name, members, groupOffsets));
+    }
+
+    /// Describes the groups of [#listIn], without end offsets.
+    CompletableFuture<List<Details>> describeIn(List<Integer> partitions) {
+        return listIn(partitions)
+                .thenCompose(groups -> describeEach(groups, this::describeWithoutEnds));
+    }
+
+    /// Describes the groups that are in use, and skips any that is unavailable.
+    CompletableFuture<List<Details>> describeAvailable() {
+        Function<String, CompletableFuture<Details>> orEmpty =
+                name ->
+                        describeWithoutEnds(name)
+                                .exceptionally(_ -> new Details(name, List.of(), List.of()));
+        return list().thenCompose(groups -> describeEach(groups, orEmpty))
+                .thenCompose(all -> withEndOffsets(all.stream().filter(Details::isInUse).toList()));
+    }
+
+    /// Describes a few groups at a time, so that consumers' requests do not queue behind all of them.
+    static CompletableFuture<List<Details>> describeEach(
+            List<Group> groups, Function<String, CompletableFuture<Details>> describe) {
+        Queue<Details> described = new ConcurrentLinkedQueue<>();
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+        for (int from = 0; from < groups.size(); from += MAX_CONCURRENT_DESCRIBES) {
+            List<Group> some =
+                    groups.subList(from, Math.min(groups.size(), from + MAX_CONCURRENT_DESCRIBES));
+            Stream<CompletableFuture<Void>> requests =
+                    some.stream()
+                            .map(group -> describe.apply(group.name()).thenAccept(described::add));
+            done =
+                    done.thenCompose(
+                            _ ->
+                                    CompletableFuture.allOf(
+                                            requests.toArray(CompletableFuture[]::new)));
+        }
+        return done.thenApply(
+                _ -> described.stream().sorted(Comparator.comparing(Details::name)).toList());
     }
 
     /// A group uses one of three protocols.
@@ -266,14 +314,27 @@ record LocalConsumerGroupAdmin(
         return new GroupOffset(topic, partition, offset, -1);
     }
 
-    private CompletableFuture<List<GroupOffset>> withEndOffsets(List<GroupOffset> committed) {
+    /// Adds the end offsets, with one query for each raft group.
+    CompletableFuture<List<Details>> withEndOffsets(List<Details> groups) {
+        List<Long> partitions =
+                groups.stream()
+                        .flatMap(group -> group.offsets().stream())
+                        .map(this::partitionIdOf)
+                        .distinct()
+                        .toList();
         return topicStore
-                .currentOffsets(committed.stream().map(this::partitionIdOf).toList())
+                .currentOffsets(partitions)
                 .thenApply(
-                        ranges ->
-                                committed.stream()
-                                        .map(each -> withEnd(each, ranges.get(partitionIdOf(each))))
-                                        .toList());
+                        ranges -> groups.stream().map(group -> withEnds(group, ranges)).toList());
+    }
+
+    private Details withEnds(Details group, Map<Long, PartitionOffsets> ranges) {
+        return new Details(
+                group.name(),
+                group.members(),
+                group.offsets().stream()
+                        .map(each -> withEnd(each, ranges.get(partitionIdOf(each))))
+                        .toList());
     }
 
     private long partitionIdOf(GroupOffset committed) {

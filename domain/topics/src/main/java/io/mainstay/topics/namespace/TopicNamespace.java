@@ -1,6 +1,7 @@
 package io.mainstay.topics.namespace;
 
 import io.mainstay.topics.api.AclStore;
+import io.mainstay.topics.api.ConsumerLag;
 import io.mainstay.topics.api.GroupSettingStore;
 import io.mainstay.topics.api.ProducerTransactions;
 import io.mainstay.topics.api.ShareGroupDelivery;
@@ -18,6 +19,7 @@ public record TopicNamespace(
         AclStore acls,
         ProducerTransactions transactions,
         ConsumerGroupCoordinator groups,
+        ConsumerLag lag,
         GroupSettingStore groupSettings,
         ShareGroupDelivery shares,
         GroupQuota groupQuota,

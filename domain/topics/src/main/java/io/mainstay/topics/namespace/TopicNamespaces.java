@@ -2,6 +2,7 @@ package io.mainstay.topics.namespace;
 
 import io.mainstay.platform.Clock;
 import io.mainstay.topics.api.AclStore;
+import io.mainstay.topics.api.ConsumerLag;
 import io.mainstay.topics.api.GroupOwnerStore;
 import io.mainstay.topics.api.GroupSettingStore;
 import io.mainstay.topics.api.NamespaceLimits;
@@ -34,7 +35,8 @@ public final class TopicNamespaces {
             ConsumerGroupCoordinators groups,
             GroupSettingStore groupSettings,
             GroupOwnerStore groupOwners,
-            ShareGroupDelivery shares) {}
+            ShareGroupDelivery shares,
+            Function<String, ConsumerLag> lag) {}
 
     /// @param stores returns the [NamespacedTopicStore] of a namespace
     public TopicNamespaces(
@@ -73,6 +75,7 @@ public final class TopicNamespaces {
                 new NamespacedAclStore(namespace, cluster.acls),
                 new NamespacedTransactions(namespace, cluster.transactions),
                 groups,
+                cluster.lag.apply(namespace),
                 new NamespacedGroupSettings(namespace, cluster.groupSettings),
                 new NamespacedShareDelivery(namespace, cluster.shares),
                 new GroupQuota(namespace, limits, groups.admin(), clock),

@@ -83,6 +83,7 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
     private final List<WorkerPool> workers = new ArrayList<>();
     private final PartitionReader reader;
     private final ForwardingReader forwardingReader;
+    private final UnreadTimeLookup unreadTimes;
     private final AppendForwarder forwarder;
     private final PartitionOffsetFetcher offsets;
     private final RaftGroup meta;
@@ -155,6 +156,10 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
                         this::submit,
                         this::timestampSearch);
         forwardingReader.serve();
+        this.unreadTimes =
+                new UnreadTimeLookup(
+                        topics::view, lookup, runtime.leaderCalls(), formatLevel, this::submit);
+        unreadTimes.serve();
         new ForwardedAppendHandler(topics::view, lookup, appender, platform.clock())
                 .serve(runtime, codecs::submit);
         partitions.onReplica(
@@ -181,6 +186,10 @@ public final class TopicStoreService implements TopicStore, AutoCloseable {
         this.compactionTask =
                 platform.threads()
                         .every("mainstay-topic-compaction", COMPACTION_INTERVAL, compaction::run);
+    }
+
+    UnreadTimeLookup unreadTimes() {
+        return unreadTimes;
     }
 
     private void tick() {

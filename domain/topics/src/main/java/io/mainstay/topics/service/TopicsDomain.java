@@ -1,5 +1,7 @@
 package io.mainstay.topics.service;
 
+import io.mainstay.common.BacklogTrend;
+import io.mainstay.common.HealthChecks;
 import io.mainstay.common.MetricRegistry;
 import io.mainstay.common.NodeServices;
 import io.mainstay.kernel.blocks.FileBlockStore;
@@ -63,6 +65,7 @@ public final class TopicsDomain implements Domain {
     private @Nullable ConsumerGroupCoordinators groups;
     private @Nullable TransactionCoordinator transactions;
     private @Nullable TopicStreamAdapter streams;
+    private @Nullable ConsumerLagMonitor lagMonitor;
 
     private TopicsDomain(DomainContext context, NamespaceLimits limits) {
         this.limits = limits;
@@ -205,6 +208,8 @@ public final class TopicsDomain implements Domain {
                         PartitionProducers.class,
                         new HangingTransactions(
                                 topicStore, transactionStore, context.platform().clock()));
+        ConsumerLagService lag =
+                new ConsumerLagService(coordinator, topicStore, context.platform().clock());
         TopicNamespaces namespaces =
                 new TopicNamespaces(
                         new TopicNamespaces.ClusterServices(
@@ -214,11 +219,13 @@ public final class TopicsDomain implements Domain {
                                 coordinator,
                                 settings,
                                 settings,
-                                shareService),
+                                shareService,
+                                lag::in),
                         stores,
                         limits,
                         context.platform().clock());
         context.services().register(TopicNamespaces.class, namespaces);
+        startLagMonitor(lag, runtime);
         TopicStreamAdapter streamAdapter =
                 new TopicStreamAdapter(
                         topicStore,
@@ -234,6 +241,16 @@ public final class TopicsDomain implements Domain {
         context.services().register(QuotaStore.class, new QuotaService(hosted.meta(), quotas));
     }
 
+    private void startLagMonitor(ConsumerLagService lag, ServiceRuntime runtime) {
+
+        lagMonitor =
+                new ConsumerLagMonitor(
+                        lag,
+                        Duration.ofSeconds(context.settings().intValue(BacklogTrend.WINDOW.key())));
+        lagMonitor.registerCheck(context.services().get(HealthChecks.class));
+        runtime.every(ConsumerLagMonitor.TICK, lagMonitor::tick);
+    }
+
     private Executor newThread(String name) {
         WorkerPool worker = new WorkerPool(context.platform().threads(), name, 1);
         threads.add(worker);
@@ -244,6 +261,10 @@ public final class TopicsDomain implements Domain {
     public void registerMetrics(MetricRegistry meters) {
         if (service != null) {
             TopicStats.register(service, meters);
+            new PartitionMetrics(service, meters).register();
+        }
+        if (lagMonitor != null) {
+            lagMonitor.registerMetrics(meters);
         }
     }
 

@@ -2,12 +2,14 @@ package io.mainstay.head.base;
 
 import io.mainstay.head.base.status.HistoryJson;
 import io.mainstay.head.base.status.NodeSummaryJson;
+import io.mainstay.head.base.status.ProblemJson;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /// The status and metrics of the node, for heads that report them. Thread-safe; no call blocks.
 public interface NodeStatus {
@@ -32,7 +34,12 @@ public interface NodeStatus {
     boolean isReady();
 
     /// All metrics in Prometheus' text format.
-    String metrics();
+    ///
+    /// @param namespaces selects the series that belong to a namespace
+    String metrics(Predicate<String> namespaces);
+
+    /// Returns the problems of [#summary] without the names of the affected queues, routes and so on.
+    List<ProblemJson> problemsWithoutSubjects();
 
     Resources resources();
 

@@ -104,7 +104,11 @@ public final class DtmHeadFactory implements HeadFactory {
                         () -> messaging.topology().view());
         DtmTransactionHandler handler = new DtmTransactionHandler(transactions, authorizer);
         routes.addAll(
-                new DtmCalls(transactions, handler, context.node().version(), node::metrics)
+                new DtmCalls(
+                                transactions,
+                                handler,
+                                context.node().version(),
+                                () -> node.metrics(_ -> false))
                         .routes());
         routes.addAll(new JsonRpcCalls(handler.operations()).routes());
         routes.addAll(new DtmQueryCalls(transactions, context.platform().clock()).routes());

@@ -1,5 +1,6 @@
 package io.mainstay.head.gateway;
 
+import io.mainstay.gateway.api.BreakerState;
 import io.mainstay.gateway.filter.CircuitBreakerFilter;
 import io.mainstay.platform.Clock;
 
@@ -34,7 +35,14 @@ final class CircuitBreakerRegistry {
                                         : new CircuitBreaker(filter, clock));
     }
 
-    enum State {
+    BreakerState stateOf(CircuitBreakerFilter filter) {
+        CircuitBreaker breaker = breakers.get(filter.name());
+        return breaker == null || !breaker.filter.hasSameThresholds(filter)
+                ? BreakerState.CLOSED
+                : breaker.state();
+    }
+
+    private enum State {
         CLOSED,
         OPEN,
         HALF_OPEN
@@ -107,8 +115,16 @@ final class CircuitBreakerRegistry {
             trials = 0;
         }
 
-        synchronized State state() {
-            return state;
+        /// Returns the state that the next call would find.
+        synchronized BreakerState state() {
+            return switch (state) {
+                case CLOSED -> BreakerState.CLOSED;
+                case HALF_OPEN -> BreakerState.HALF_OPEN;
+                case OPEN ->
+                        openUntilNanos - clock.nanoTime() > 0
+                                ? BreakerState.OPEN
+                                : BreakerState.HALF_OPEN;
+            };
         }
     }
 }

@@ -4,6 +4,7 @@ import io.mainstay.common.outbound.OutboundPolicy;
 import io.mainstay.common.setting.Setting;
 import io.mainstay.coordination.api.Coordination;
 import io.mainstay.gateway.api.Gateway;
+import io.mainstay.gateway.api.GatewayStats;
 import io.mainstay.gateway.filter.BulkheadRegistry;
 import io.mainstay.gateway.filter.FilterServices;
 import io.mainstay.gateway.filter.LocalRateLimiter;
@@ -86,6 +87,7 @@ final class GatewayHead implements Head {
                         new AtomicInteger(),
                         new AccessLog(context.settings().isOn(GatewayHeadFactory.ACCESS_LOG.key())),
                         clock);
+        context.services().get(GatewayStats.class).setBreakers(resources.breakers()::stateOf);
         this.loops =
                 new EventLoopResourceRegistry(resources.poolContext(), context.platform().random());
         this.server = new TcpServer<>("gateway", new TcpLimits(maxClients, Duration.ZERO));

@@ -2,8 +2,6 @@ package io.mainstay.head.gateway;
 
 import io.mainstay.common.MetricRegistry.Metric;
 import io.mainstay.common.setting.Setting;
-import io.mainstay.gateway.api.Gateway;
-import io.mainstay.gateway.route.Route;
 import io.mainstay.head.base.Head;
 import io.mainstay.head.base.HeadContext;
 import io.mainstay.head.base.HeadFactory;
@@ -12,7 +10,6 @@ import io.mainstay.head.base.HeadPort.Encryption;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.function.ToDoubleFunction;
 
 /// Declares the gateway's ports, settings and metrics, and starts [GatewayHead].
 public final class GatewayHeadFactory implements HeadFactory {
@@ -110,42 +107,10 @@ public final class GatewayHeadFactory implements HeadFactory {
     public Head start(HeadContext context) throws IOException {
         GatewayHead head =
                 GatewayHead.start(context, context.settings().intValue(MAX_CONNECTIONS.key()));
-        registerMetrics(context, head);
-        return head;
-    }
-
-    private static void registerMetrics(HeadContext context, GatewayHead head) {
-        Gateway gateway = context.services().get(Gateway.class);
         context.meters()
                 .gauge(
                         Metric.of("mainstay.gateway.clients", "Open client connections"),
                         head::clientCount);
-        context.meters()
-                .gauge(
-                        Metric.of("mainstay.gateway.running", "Requests in flight"),
-                        () -> sum(gateway, route -> route.metrics().inFlight()));
-        for (int statusClass = 1; statusClass <= 5; statusClass++) {
-            int digit = statusClass;
-            context.meters()
-                    .counter(
-                            Metric.of(
-                                            "mainstay.gateway.requests",
-                                            "Requests by response status class")
-                                    .withLabel("status", digit + "xx"),
-                            () -> sum(gateway, route -> route.metrics().responses(digit)));
-        }
-        context.meters()
-                .counter(
-                        Metric.of("mainstay.gateway.request.time", "Total duration of all requests")
-                                .withUnit("seconds"),
-                        () -> sum(gateway, route -> route.metrics().totalSeconds()));
-        context.meters()
-                .counter(
-                        Metric.of("mainstay.gateway.retries", "Retried requests"),
-                        () -> sum(gateway, route -> route.metrics().retries()));
-    }
-
-    private static double sum(Gateway gateway, ToDoubleFunction<Route> metric) {
-        return gateway.router().routes().stream().mapToDouble(metric).sum();
+        return head;
     }
 }

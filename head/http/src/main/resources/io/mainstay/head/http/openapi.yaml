@@ -1445,6 +1445,7 @@ paths:
       operationId: groups
       summary: Lists the consumer groups. Requires the VIEWER role.
       parameters:
+        - { name: topic, in: query, description: "Selects the groups with an offset in this topic, and their lag in it.", schema: { type: string } }
         - $ref: "#/components/parameters/Namespace"
         - $ref: "#/components/parameters/Page"
         - $ref: "#/components/parameters/PageSize"
@@ -2242,6 +2243,8 @@ paths:
       operationId: routes
       summary: Lists the gateway routes in matching order, with per-route and total statistics of this node since its start. `times` is a latency histogram with buckets up to 0.25 ms, 0.5 ms, 1 ms and so on. Requires the VIEWER role.
       parameters:
+        - $ref: "#/components/parameters/ClusterStats"
+        - $ref: "#/components/parameters/DiscoveredRoutes"
         - $ref: "#/components/parameters/RouteNamespace"
         - $ref: "#/components/parameters/Page"
         - $ref: "#/components/parameters/PageSize"
@@ -2264,6 +2267,9 @@ paths:
       tags: [gateway]
       operationId: route
       summary: Returns a route, with its timeouts. Requires the VIEWER role.
+      parameters:
+        - $ref: "#/components/parameters/ClusterStats"
+        - $ref: "#/components/parameters/DiscoveredRoutes"
       responses:
         "200":
           description: Success.
@@ -3126,6 +3132,8 @@ components:
     VhostLimit: { name: limit, in: path, required: true, schema: { enum: [max-connections, max-queues] } }
     UserLimit: { name: limit, in: path, required: true, schema: { enum: [max-connections, max-channels] } }
     VhostName: { name: vhost, in: path, required: true, schema: { type: string } }
+    ClusterStats: { name: cluster, in: query, description: Sums the stats of all nodes that respond., schema: { type: boolean, default: false } }
+    DiscoveredRoutes: { name: discovered, in: query, description: Includes the routes of the discovery locator that have had requests., schema: { type: boolean, default: false } }
     RouteNamespace:
       name: namespace
       in: query
@@ -4033,7 +4041,7 @@ components:
     Topic:
       description: "A topic, with the size of one replica of each partition."
       type: object
-      required: [name, partitions, replicationFactor, records, bytes, unavailablePartitions]
+      required: [name, partitions, replicationFactor, records, bytes, unavailablePartitions, groups, lag, lagMs]
       properties:
         name: { type: string }
         partitions: { type: integer }
@@ -4041,6 +4049,9 @@ components:
         bytes: { type: integer }
         replicationFactor: { type: integer, description: "1, 3 or 5. A cluster with fewer nodes keeps fewer replicas." }
         unavailablePartitions: { type: integer, description: "The partitions that count with their last known size, or not at all." }
+        groups: { type: integer, description: "Number of consumer groups with an offset in the topic; -1 while unknown." }
+        lag: { type: integer, description: "The highest lag of these groups, in records; -1 while unknown." }
+        lagMs: { type: integer, description: "Their highest lag in time; -1 while unknown." }
     TopicDetails:
       description: The partitions and settings of a topic.
       type: object
@@ -4088,11 +4099,15 @@ components:
     ConsumerGroup:
       description: "A consumer group, as listed."
       type: object
-      required: [name, state, protocol]
+      required: [name, state, protocol, members, topics, lag, lagMs]
       properties:
         name: { type: string }
         state: { type: string }
         protocol: { type: string }
+        members: { type: integer, description: "Number of members; -1 while unknown." }
+        topics: { type: array, items: { type: string }, description: The topics with a committed offset. }
+        lag: { type: integer, description: "Number of unread records; -1 while unknown." }
+        lagMs: { type: integer, description: "Age of the oldest unread record; -1 while unknown." }
     ConsumerGroupDetails:
       description: The members and committed offsets of a consumer group.
       type: object
@@ -4112,13 +4127,14 @@ components:
     CommittedOffset:
       description: The committed offset of a consumer group in one partition.
       type: object
-      required: [topic, partition, offset, end, lag]
+      required: [topic, partition, offset, end, lag, lagMs]
       properties:
         topic: { type: string }
         partition: { type: integer }
         offset: { type: integer, description: The next offset that the group reads. }
         end: { type: integer }
         lag: { type: integer, description: Number of unread records. }
+        lagMs: { type: integer, description: "Age of the first unread record; -1 while unknown." }
     OffsetReset:
       description: A reset of the offsets of a consumer group.
       type: object
@@ -4434,9 +4450,9 @@ components:
         refused: { type: array, items: { type: string }, description: Items that were rejected. All others were imported. }
         closed: { type: array, items: { type: string }, description: The ports that require credentials from now on. Present only if the file created the first users. }
     RouteSummary:
-      description: "A gateway route, with this node's stats since its start."
+      description: "A gateway route, with the stats of this node or of all nodes, each since its start."
       type: object
-      required: [id, namespace, uri, order, predicates, filters, requests, running, clientErrors, serverErrors, retries, medianMs, p99Ms, times]
+      required: [id, namespace, uri, order, predicates, filters, requests, running, clientErrors, serverErrors, retries, medianMs, p99Ms, times, statuses, breaker, discovered]
       properties:
         id: { type: string }
         namespace: { type: string }
@@ -4452,6 +4468,9 @@ components:
         medianMs: { type: number }
         p99Ms: { type: number }
         times: { type: array, items: { type: integer }, description: "A latency histogram with buckets up to 0.25 ms, 0.5 ms, 1 ms and so on." }
+        statuses: { type: array, items: { type: integer }, description: "Requests by the first digit of their status; at index 0, those whose client disconnected." }
+        breaker: { type: string, enum: [NONE, CLOSED, HALF_OPEN, OPEN], description: The worst state of its circuit breaker on the counted nodes. }
+        discovered: { type: boolean, description: Whether the discovery locator made the route. It cannot be edited. }
     RouteTotals:
       description: The stats of all gateway routes together.
       type: object
@@ -4467,11 +4486,12 @@ components:
       allOf:
         - { $ref: "#/components/schemas/Page" }
         - type: object
-          required: [revision, totals, items]
+          required: [revision, totals, items, missingNodes]
           properties:
             revision: { type: integer }
             totals: { $ref: "#/components/schemas/RouteTotals" }
             items: { type: array, items: { $ref: "#/components/schemas/RouteSummary" } }
+            missingNodes: { type: integer, description: "With `cluster=true`, the number of nodes whose stats are missing." }
     RouteDetails:
       description: "A gateway route, with its timeouts."
       allOf:

@@ -7,12 +7,14 @@ import io.mainstay.head.base.status.HistoryJson;
 import io.mainstay.head.base.status.JournalJson;
 import io.mainstay.head.base.status.MemoryJson;
 import io.mainstay.head.base.status.NodeSummaryJson;
+import io.mainstay.head.base.status.ProblemJson;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /// A node that is ready and reports fixed stats.
 final class StubNodeStatus implements NodeStatus {
@@ -57,7 +59,12 @@ final class StubNodeStatus implements NodeStatus {
     }
 
     @Override
-    public String metrics() {
+    public List<ProblemJson> problemsWithoutSubjects() {
+        return summary().health().problems();
+    }
+
+    @Override
+    public String metrics(Predicate<String> namespaces) {
         return "up 1\n";
     }
 

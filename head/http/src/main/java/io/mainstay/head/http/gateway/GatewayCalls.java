@@ -27,7 +27,6 @@ import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.ErrorJson;
 import io.mainstay.head.http.router.ListPager;
-import io.mainstay.head.http.router.Page;
 import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.head.web.RequestBodyReader;
 import io.mainstay.platform.Clock;
@@ -39,7 +38,6 @@ import io.vertx.core.http.HttpMethod;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,9 +58,15 @@ final class GatewayCalls {
     private final @Nullable Gateway gateway;
     private final ServiceRegistry registry;
     private final Clock clock;
+    private final RouteListCalls lists;
 
     /// @param gateway `null` if this node has no gateway
-    GatewayCalls(@Nullable Gateway gateway, ServiceRegistry registry, Clock clock) {
+    GatewayCalls(
+            @Nullable Gateway gateway,
+            ServiceRegistry registry,
+            Clock clock,
+            RouteListCalls lists) {
+        this.lists = lists;
         this.registry = registry;
         this.gateway = gateway;
         this.clock = clock;
@@ -79,13 +83,13 @@ final class GatewayCalls {
                         ROUTES,
                         RouteScope.permission(Action.MONITOR),
                         ResponseType.of(RouteListJson.class),
-                        GatewayCalls::list),
+                        (request, _) -> lists.list(request)),
                 route(
                         HttpMethod.GET,
                         ROUTE,
                         RouteScope.permission(Action.MONITOR),
                         ResponseType.of(RouteDetailsJson.class),
-                        GatewayCalls::show),
+                        (request, _) -> lists.show(request)),
                 route(
                         HttpMethod.PUT,
                         ROUTE,
@@ -152,60 +156,12 @@ final class GatewayCalls {
                 });
     }
 
-    /// The `name` filter searches a route's id, URI and predicates.
-    private static ListPager<Route, RouteSummaryJson> paging(RouteRedactor redactor) {
-        return new ListPager<>(
-                route ->
-                        String.join(
-                                " ",
-                                route.id(),
-                                route.definition().uri(),
-                                route.definition().predicates().toString()),
-                Map.of(
-                        "id",
-                        Comparator.comparing(Route::id),
-                        "requests",
-                        Comparator.comparingLong(route -> route.metrics().requests()),
-                        "serverErrors",
-                        Comparator.comparingLong(route -> route.metrics().responses(5)),
-                        "running",
-                        Comparator.comparingLong(route -> route.metrics().inFlight()),
-                        "p99Ms",
-                        Comparator.comparingDouble(route -> route.metrics().percentileMs(0.99))),
-                route -> RouteSummaryJson.of(route, redactor));
-    }
-
-    private static void list(AdminRequest request, Gateway gateway) throws BadRequestException {
-        var router = gateway.router();
-        List<Route> routes = routesInScope(request, router);
-        Page<RouteSummaryJson> page =
-                paging(RouteRedactor.of(request.principal())).page(request, routes);
-        request.respond(
-                200, new RouteListJson(router.revision(), RouteTotalsJson.of(routes), page));
-    }
-
     private static List<Route> routesInScope(AdminRequest request, Router router)
             throws BadRequestException {
         RouteScope scope = RouteScope.of(request);
         return router.routes().stream()
                 .filter(route -> scope.includes(route.definition()))
                 .toList();
-    }
-
-    private static void show(AdminRequest request, Gateway gateway) throws BadRequestException {
-        String id = request.pathParam(0);
-        routesInScope(request, gateway.router()).stream()
-                .filter(route -> route.id().equals(id))
-                .findFirst()
-                .ifPresentOrElse(
-                        route ->
-                                request.respond(
-                                        200,
-                                        RouteDetailsJson.of(
-                                                route, RouteRedactor.of(request.principal()))),
-                        () ->
-                                request.respondError(
-                                        404, "no-route", "route not found: '" + id + "'", ""));
     }
 
     /// Responds with the call policy of the first route that targets the service.

@@ -1,6 +1,7 @@
 package io.mainstay.head.http.gateway;
 
 import io.mainstay.gateway.api.Gateway;
+import io.mainstay.gateway.api.GatewayStats;
 import io.mainstay.head.http.router.AdminContext;
 import io.mainstay.head.http.router.AdminRoute;
 import io.mainstay.registry.api.ServiceRegistry;
@@ -16,7 +17,8 @@ public final class GatewayRoutes {
         return new GatewayCalls(
                         context.find(Gateway.class),
                         context.get(ServiceRegistry.class),
-                        context.clock())
+                        context.clock(),
+                        new RouteListCalls(() -> context.get(GatewayStats.class)))
                 .routes();
     }
 }

@@ -2,6 +2,7 @@ package io.mainstay.head.http.gateway;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 
+import io.mainstay.gateway.api.GatewayStats.RouteTraffic;
 import io.mainstay.gateway.route.Route;
 
 import java.util.List;
@@ -21,10 +22,11 @@ record RouteDetailsJson(
         long longestMs,
         List<String> longest) {
 
-    static RouteDetailsJson of(Route route, RouteRedactor redactor) {
+    static RouteDetailsJson of(RouteTraffic traffic, RouteRedactor redactor) {
+        Route route = traffic.route();
 
         return new RouteDetailsJson(
-                RouteSummaryJson.of(route, redactor),
+                RouteSummaryJson.of(traffic, redactor),
                 route.definition().predicates().stream().map(RouteClauseJson::ofPredicate).toList(),
                 route.definition().filters().stream()
                         .map(filter -> RouteClauseJson.ofFilter(filter, redactor))

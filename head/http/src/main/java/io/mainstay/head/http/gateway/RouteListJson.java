@@ -6,4 +6,7 @@ import io.mainstay.head.http.router.Page;
 
 /// The gateway routes in matching order.
 record RouteListJson(
-        long revision, RouteTotalsJson totals, @JsonUnwrapped Page<RouteSummaryJson> list) {}
+        long revision,
+        RouteTotalsJson totals,
+        int missingNodes,
+        @JsonUnwrapped Page<RouteSummaryJson> list) {}

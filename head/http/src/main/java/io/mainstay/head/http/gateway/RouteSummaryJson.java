@@ -1,14 +1,15 @@
 package io.mainstay.head.http.gateway;
 
+import io.mainstay.gateway.api.BreakerState;
+import io.mainstay.gateway.api.GatewayStats.RouteTraffic;
+import io.mainstay.gateway.api.RouteStats;
 import io.mainstay.gateway.plan.Clause;
 import io.mainstay.gateway.route.Route;
-import io.mainstay.gateway.route.RouteMetrics;
 import io.mainstay.gateway.route.RouteNamespaces;
 
-import java.util.Arrays;
 import java.util.List;
 
-/// A gateway route, with this node's stats since its start.
+/// A gateway route, with the stats of this node or of all nodes, each since its start.
 ///
 /// @param running number of requests in flight
 /// @param times a latency histogram with buckets up to 0.25 ms, 0.5 ms, 1 ms and so on
@@ -26,10 +27,14 @@ record RouteSummaryJson(
         long retries,
         double medianMs,
         double p99Ms,
-        List<Long> times) {
+        List<Long> times,
+        List<Long> statuses,
+        BreakerState breaker,
+        boolean discovered) {
 
-    static RouteSummaryJson of(Route route, RouteRedactor redactor) {
-        RouteMetrics stats = route.metrics();
+    static RouteSummaryJson of(RouteTraffic traffic, RouteRedactor redactor) {
+        Route route = traffic.route();
+        RouteStats stats = traffic.stats();
         return new RouteSummaryJson(
                 route.id(),
                 RouteNamespaces.of(route.definition()),
@@ -39,11 +44,14 @@ record RouteSummaryJson(
                 route.definition().filters().stream().map(redactor::redactFilter).toList(),
                 stats.requests(),
                 stats.inFlight(),
-                stats.responses(4),
-                stats.responses(5),
+                stats.statuses().get(4),
+                stats.statuses().get(5),
                 stats.retries(),
                 stats.percentileMs(0.5),
                 stats.percentileMs(0.99),
-                Arrays.stream(stats.latencyHistogram()).boxed().toList());
+                stats.latencies(),
+                stats.statuses(),
+                stats.breaker(),
+                traffic.isDiscovered());
     }
 }

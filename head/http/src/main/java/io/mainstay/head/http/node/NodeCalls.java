@@ -13,6 +13,7 @@ import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.PortAccess;
 import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.head.web.HttpResponses;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 
@@ -25,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /// Node-wide routes: health checks, metrics, overview, history and the OpenAPI description.
 final class NodeCalls {
@@ -112,11 +114,25 @@ final class NodeCalls {
         HttpResponses.text(request.http(), ready ? 200 : 503, ready ? "ready\n" : "not ready\n");
     }
 
+    /// Scrapes on a worker thread, because there may be series for thousands of partitions.
     private void metrics(AdminRequest request) {
-        request.http()
-                .response()
-                .putHeader("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
-                .end(node.metrics());
+        Predicate<String> namespaces =
+                canSeeMessaging(request) ? request.principal()::canAccess : _ -> false;
+        var response = request.http().response();
+        Vertx.currentContext()
+                .executeBlocking(() -> node.metrics(namespaces))
+                .onSuccess(
+                        text ->
+                                response.putHeader(
+                                                "Content-Type",
+                                                "text/plain; version=0.0.4; charset=utf-8")
+                                        .end(text))
+                .onFailure(
+                        cause ->
+                                HttpResponses.text(
+                                        request.http(),
+                                        500,
+                                        "Failed to collect the metrics: " + cause + "\n"));
     }
 
     private void overview(AdminRequest request) {
@@ -124,33 +140,40 @@ final class NodeCalls {
         if (!canSeeMessaging(request)) {
             domains.remove("messaging");
         }
-        NodeSummaryJson summary =
-                request.principal().isBound()
-                        ? withoutServiceNames(node.summary())
-                        : node.summary();
+        NodeSummaryJson summary = node.summary();
+        if (request.principal().isBound()) {
+            // The notes list lost services.
+            summary =
+                    withHealth(
+                            summary,
+                            node.problemsWithoutSubjects().stream()
+                                    .map(NodeCalls::withoutServiceName)
+                                    .toList(),
+                            List.of());
+        } else if (!canSeeMessaging(request)) {
+            summary = withHealth(summary, node.problemsWithoutSubjects(), summary.health().notes());
+        }
         request.respond(200, new OverviewJson(summary, ports.describe(), domains));
     }
 
-    /// Removes the notes, which list lost services, and the service of a suspended eviction.
-    private static NodeSummaryJson withoutServiceNames(NodeSummaryJson node) {
-        List<ProblemJson> problems =
-                node.health().problems().stream()
-                        .map(
-                                problem ->
-                                        problem.code().equals("evictions-held")
-                                                ? new ProblemJson(
-                                                        problem.code(),
-                                                        "Evictions are suspended for some services",
-                                                        problem.advice())
-                                                : problem)
-                        .toList();
+    private static ProblemJson withoutServiceName(ProblemJson problem) {
+        return problem.code().equals("evictions-held")
+                ? new ProblemJson(
+                        problem.code(),
+                        "Evictions are suspended for some services",
+                        problem.advice())
+                : problem;
+    }
+
+    private static NodeSummaryJson withHealth(
+            NodeSummaryJson node, List<ProblemJson> problems, List<String> notes) {
         return new NodeSummaryJson(
                 node.node(),
                 node.version(),
                 node.commit(),
                 node.uptimeMs(),
                 node.addresses(),
-                new HealthJson(node.health().state(), problems, List.of()),
+                new HealthJson(node.health().state(), problems, notes),
                 node.memory(),
                 node.journal(),
                 node.groups());

@@ -11,6 +11,7 @@ import io.mainstay.head.http.router.NamedJson;
 import io.mainstay.head.http.router.ResponseType;
 import io.mainstay.topics.api.ConsumerGroupAdmin;
 import io.mainstay.topics.api.ConsumerGroupAdmin.DeleteOutcome;
+import io.mainstay.topics.api.GroupLag;
 import io.mainstay.topics.api.TopicView;
 import io.mainstay.topics.namespace.GroupAdmission;
 import io.mainstay.topics.namespace.TopicNamespace;
@@ -21,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -72,15 +75,39 @@ final class ConsumerGroupAdminCalls {
                         ConsumerGroupAdminCalls::deleteGroup));
     }
 
-    private static void groups(AdminRequest request, TopicNamespace namespace) {
-        Consumer<List<ConsumerGroupAdmin.Group>> response =
-                request.onLoop(
-                        all ->
-                                ListPager.of(ConsumerGroupJson.class, ConsumerGroupJson::name)
-                                        .respond(
-                                                request,
-                                                all.stream().map(ConsumerGroupJson::of).toList()));
-        respond(request, namespace.groups().admin().list(), response);
+    private static void groups(AdminRequest request, TopicNamespace namespace)
+            throws BadRequestException {
+        String topic = request.query("topic", "");
+        CompletableFuture<List<GroupLag>> lags = namespace.lag().ofAll();
+        if (topic.isEmpty()) {
+            // Only the filter depends on the offsets.
+            lags = lags.exceptionally(_ -> List.of());
+        }
+        var pager = ListPager.of(ConsumerGroupJson.class, ConsumerGroupJson::name);
+        respond(
+                request,
+                namespace
+                        .groups()
+                        .admin()
+                        .list()
+                        .thenCombine(lags, (groups, known) -> withLag(groups, known, topic)),
+                request.onLoop(all -> pager.respond(request, all)));
+    }
+
+    /// @param topic selects the groups with an offset in it, and their lag in it; empty for all
+    private static List<ConsumerGroupJson> withLag(
+            List<ConsumerGroupAdmin.Group> groups, List<GroupLag> lags, String topic) {
+        Map<String, GroupLag> byName = new HashMap<>();
+        for (GroupLag lag : lags) {
+            GroupLag selected = topic.isEmpty() ? lag : lag.byTopic().get(topic);
+            if (selected != null) {
+                byName.put(lag.name(), selected);
+            }
+        }
+        return groups.stream()
+                .filter(group -> topic.isEmpty() || byName.containsKey(group.name()))
+                .map(group -> ConsumerGroupJson.of(group, byName.get(group.name())))
+                .toList();
     }
 
     private static <T> void respond(
@@ -114,10 +141,19 @@ final class ConsumerGroupAdminCalls {
                                         "consumer group not found: '" + details.name() + "'",
                                         "");
                             } else {
-                                request.respond(200, ConsumerGroupDetailsJson.of(details));
+                                respondWithLag(request, namespace, details);
                             }
                         });
         respond(request, namespace.groups().admin().describe(request.pathParam(0)), response);
+    }
+
+    private static void respondWithLag(
+            AdminRequest request, TopicNamespace namespace, ConsumerGroupAdmin.Details details) {
+        respond(
+                request,
+                namespace.lag().of(details),
+                request.onLoop(
+                        lag -> request.respond(200, ConsumerGroupDetailsJson.of(details, lag))));
     }
 
     private static void resetOffsets(AdminRequest request, TopicNamespace namespace) {

@@ -1,6 +1,7 @@
 package io.mainstay.head.http.topics;
 
 import io.mainstay.topics.api.ConsumerGroupAdmin;
+import io.mainstay.topics.api.GroupLag;
 
 import java.util.List;
 
@@ -8,11 +9,11 @@ import java.util.List;
 record ConsumerGroupDetailsJson(
         String name, List<ConsumerGroupMemberJson> members, List<CommittedOffsetJson> positions) {
 
-    static ConsumerGroupDetailsJson of(ConsumerGroupAdmin.Details details) {
+    static ConsumerGroupDetailsJson of(ConsumerGroupAdmin.Details details, GroupLag lag) {
 
         return new ConsumerGroupDetailsJson(
                 details.name(),
                 details.members().stream().map(ConsumerGroupMemberJson::of).toList(),
-                details.offsets().stream().map(CommittedOffsetJson::of).toList());
+                lag.partitions().stream().map(CommittedOffsetJson::of).toList());
     }
 }

@@ -9,6 +9,7 @@ import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.ListPager;
 import io.mainstay.head.http.router.NamedJson;
 import io.mainstay.head.http.router.ResponseType;
+import io.mainstay.topics.api.GroupLag;
 import io.mainstay.topics.api.KafkaAcl;
 import io.mainstay.topics.api.PartitionOffsets;
 import io.mainstay.topics.api.ReplicationStatus;
@@ -27,8 +28,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /// Manages topics under `/api/v1/messaging/topics`.
 final class TopicAdminCalls {
@@ -89,25 +93,41 @@ final class TopicAdminCalls {
     private static void listTopics(AdminRequest request, TopicNamespace namespace) {
         TopicStore logs = namespace.store();
         Collection<TopicView> topics = logs.topics().all();
+        var pager = ListPager.of(TopicJson.class, TopicJson::name);
+        CompletableFuture<Optional<Map<String, List<GroupLag>>>> consumers =
+                namespace
+                        .lag()
+                        .ofAll()
+                        .thenApply(lags -> Optional.of(byTopic(lags)))
+                        .exceptionally(_ -> Optional.empty());
         logs.currentOffsets(
                         topics.stream().flatMap(topic -> topic.partitionIds().stream()).toList())
-                .thenAccept(
-                        request.onLoop(
-                                offsets ->
-                                        ListPager.of(TopicJson.class, TopicJson::name)
-                                                .respond(
-                                                        request,
-                                                        topics.stream()
-                                                                .map(
-                                                                        topic ->
-                                                                                summarize(
-                                                                                        logs, topic,
-                                                                                        offsets))
-                                                                .toList())));
+                .thenCombine(
+                        consumers,
+                        (offsets, lags) ->
+                                topics.stream()
+                                        .map(topic -> summarize(logs, topic, offsets, lags))
+                                        .toList())
+                .thenAccept(request.onLoop(all -> pager.respond(request, all)));
     }
 
+    private static Map<String, List<GroupLag>> byTopic(List<GroupLag> groups) {
+        return groups.stream()
+                .flatMap(group -> group.byTopic().entrySet().stream())
+                .collect(
+                        Collectors.groupingBy(
+                                Map.Entry::getKey,
+                                Collectors.mapping(Map.Entry::getValue, Collectors.toList())));
+    }
+
+    /// @param lags by topic; empty while a coordinator is unavailable
     private static TopicJson summarize(
-            TopicStore logs, TopicView topic, Map<Long, PartitionOffsets> offsets) {
+            TopicStore logs,
+            TopicView topic,
+            Map<Long, PartitionOffsets> offsets,
+            Optional<Map<String, List<GroupLag>>> lags) {
+        List<GroupLag> groups =
+                lags.map(all -> all.getOrDefault(topic.name(), List.of())).orElse(null);
         long records = 0;
         long bytes = 0;
         int unavailable = 0;
@@ -126,7 +146,10 @@ final class TopicAdminCalls {
                 records,
                 bytes,
                 logs.replication().factor(topic),
-                unavailable);
+                unavailable,
+                groups == null ? -1 : groups.size(),
+                groups == null ? -1 : GroupLag.max(groups.stream().mapToLong(GroupLag::records)),
+                groups == null ? -1 : GroupLag.max(groups.stream().mapToLong(GroupLag::lagMs)));
     }
 
     /// Looks up the topic of the path, which may have just been created through another node.

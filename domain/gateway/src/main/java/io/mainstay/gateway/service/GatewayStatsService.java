@@ -1,0 +1,169 @@
+package io.mainstay.gateway.service;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.common.NumberedEnum;
+import io.mainstay.gateway.api.BreakerState;
+import io.mainstay.gateway.api.GatewayStats;
+import io.mainstay.gateway.api.RouteStats;
+import io.mainstay.gateway.filter.CircuitBreakerFilter;
+import io.mainstay.gateway.route.Route;
+import io.mainstay.gateway.route.Router;
+import io.mainstay.kernel.rpc.PeerRpc;
+import io.mainstay.kernel.rpc.RpcMethod;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Implements [GatewayStats], and serves this node's stats to the others in pages.
+final class GatewayStatsService implements GatewayStats {
+
+    /// Keeps a page within one RPC.
+    private static final int PAGE_SIZE = 500;
+
+    record Entry(String id, boolean isDiscovered, RouteStats stats) {}
+
+    /// Returns the routes with traffic whose ids follow the given one, sorted by id.
+    private static final RpcMethod<String, List<Entry>> PAGE =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.GATEWAY_STATS,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    RpcMethod.Codec.ofFields(FieldWriter::text, FieldReader::text),
+                    RpcMethod.Codec.ofFields(
+                            GatewayStatsService::write, GatewayStatsService::read));
+
+    private final Supplier<Router> routers;
+    private final PeerRpc rpc;
+    private final BooleanSupplier mayCallPeers;
+    private volatile Function<CircuitBreakerFilter, BreakerState> breakers =
+            _ -> BreakerState.CLOSED;
+
+    /// @param mayCallPeers whether the format level guarantees that all nodes serve stats
+    GatewayStatsService(Supplier<Router> routers, PeerRpc rpc, BooleanSupplier mayCallPeers) {
+        this.routers = routers;
+        this.rpc = rpc;
+        this.mayCallPeers = mayCallPeers;
+        rpc.serve(PAGE, (_, after, done) -> done.accept(page(after)));
+    }
+
+    @Override
+    public void setBreakers(Function<CircuitBreakerFilter, BreakerState> lookup) {
+        breakers = lookup;
+    }
+
+    BreakerState breakerOf(Route route) {
+        CircuitBreakerFilter filter = route.breaker();
+        return filter == null ? BreakerState.NONE : breakers.apply(filter);
+    }
+
+    private RouteStats statsOf(Route route) {
+        return RouteStats.of(route.metrics(), breakerOf(route));
+    }
+
+    @Override
+    public Report ofThisNode() {
+        return report(List.of(), 0);
+    }
+
+    @Override
+    public CompletableFuture<Report> ofCluster() {
+        Set<Integer> others = rpc.transport().others();
+        if (!mayCallPeers.getAsBoolean()) {
+            return CompletableFuture.completedFuture(report(List.of(), others.size()));
+        }
+        Queue<Entry> remote = new ConcurrentLinkedQueue<>();
+        List<CompletableFuture<Boolean>> fetches =
+                others.stream().map(node -> fetch(node, "", remote)).toList();
+        return CompletableFuture.allOf(fetches.toArray(CompletableFuture[]::new))
+                .thenApply(
+                        _ ->
+                                report(
+                                        remote,
+                                        (int)
+                                                fetches.stream()
+                                                        .filter(each -> !each.join())
+                                                        .count()));
+    }
+
+    /// Completes with whether the node returned all pages.
+    private CompletableFuture<Boolean> fetch(int node, String after, Queue<Entry> into) {
+        CompletableFuture<Optional<List<Entry>>> response = new CompletableFuture<>();
+        rpc.call(node, PAGE, after, response::complete);
+        return response.thenCompose(
+                page -> {
+                    page.ifPresent(into::addAll);
+                    return page.isPresent() && page.get().size() == PAGE_SIZE
+                            ? fetch(node, page.get().getLast().id, into)
+                            : CompletableFuture.completedFuture(page.isPresent());
+                });
+    }
+
+    private List<Entry> page(String after) {
+        Router router = routers.get();
+        return router.allRoutes().stream()
+                .filter(route -> route.id().compareTo(after) > 0)
+                .filter(route -> route.metrics().requests() + route.metrics().inFlight() > 0)
+                .sorted(Comparator.comparing(Route::id))
+                .limit(PAGE_SIZE)
+                .map(route -> new Entry(route.id(), router.isDiscovered(route), statsOf(route)))
+                .toList();
+    }
+
+    private Report report(Collection<Entry> remote, int missingNodes) {
+        Router router = routers.get();
+        Map<String, RouteStats> byId = new HashMap<>();
+        for (Entry entry : remote) {
+            byId.merge(entry.id, entry.stats, RouteStats::plus);
+            if (entry.isDiscovered) {
+                router.discover(entry.id);
+            }
+        }
+        List<RouteTraffic> routes = new ArrayList<>();
+        for (Route route : router.allRoutes()) {
+            RouteStats stats = statsOf(route).plus(byId.getOrDefault(route.id(), RouteStats.EMPTY));
+            routes.add(new RouteTraffic(route, router.isDiscovered(route), stats));
+        }
+        return new Report(router.revision(), routes, missingNodes);
+    }
+
+    private static void write(FieldWriter out, List<Entry> entries) {
+        out.number(entries.size());
+        for (Entry entry : entries) {
+            RouteStats stats = entry.stats;
+            out.text(entry.id).flag(entry.isDiscovered);
+            for (List<Long> counts : List.of(stats.statuses(), stats.latencies())) {
+                out.number(counts.size());
+                counts.forEach(out::number);
+            }
+            out.number(stats.inFlight()).number(stats.retries()).number(stats.breaker().number());
+        }
+    }
+
+    private static List<Entry> read(FieldReader in) {
+        return Stream.generate(() -> new Entry(in.text(), in.flag(), readStats(in)))
+                .limit(in.count(7))
+                .toList();
+    }
+
+    private static RouteStats readStats(FieldReader in) {
+        return new RouteStats(
+                Stream.generate(in::number).limit(in.count(1)).toList(),
+                Stream.generate(in::number).limit(in.count(1)).toList(),
+                in.number(),
+                in.number(),
+                NumberedEnum.of(BreakerState.class, in.number()));
+    }
+}

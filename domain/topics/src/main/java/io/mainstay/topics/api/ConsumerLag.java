@@ -1,0 +1,14 @@
+package io.mainstay.topics.api;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// Measures the current lag of a namespace's consumer groups, at any node. Thread-safe; nothing blocks.
+public interface ConsumerLag {
+
+    /// Measures all groups. Fails rather than omitting a group.
+    CompletableFuture<List<GroupLag>> ofAll();
+
+    /// Adds the lag in time to a result of [ConsumerGroupAdmin#describe].
+    CompletableFuture<GroupLag> of(ConsumerGroupAdmin.Details group);
+}

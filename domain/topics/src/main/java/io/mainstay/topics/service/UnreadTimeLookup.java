@@ -1,0 +1,154 @@
+package io.mainstay.topics.service;
+
+import io.mainstay.common.FieldReader;
+import io.mainstay.common.FieldWriter;
+import io.mainstay.kernel.group.FormatLevel;
+import io.mainstay.kernel.rpc.RpcMethod;
+import io.mainstay.kernel.runtime.LeaderCalls;
+import io.mainstay.kernel.runtime.Result;
+import io.mainstay.topics.api.GroupLag;
+import io.mainstay.topics.api.TopicView;
+import io.mainstay.topics.api.TopicsView;
+import io.mainstay.topics.command.BatchHeader;
+import io.mainstay.topics.command.FieldLists;
+import io.mainstay.topics.view.BatchLocation;
+import io.mainstay.topics.view.PartitionView;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+
+/// Finds the timestamp of the first unread batch in the index of a partition's leader. Thread-safe.
+///
+/// @param workers may read from disk
+record UnreadTimeLookup(
+        Supplier<TopicsView> topics,
+        PartitionGroupLookup partitions,
+        LeaderCalls leaders,
+        IntSupplier formatLevel,
+        Executor workers) {
+
+    /// The timestamp of a position after which there is nothing to read.
+    static final long NOTHING_UNREAD = Long.MAX_VALUE;
+
+    /// Bounds the time for which a call occupies a reader thread.
+    private static final int MAX_POSITIONS_PER_CALL = 500;
+
+    /// The size of every batch that is a transaction marker.
+    private static final int MARKER_BYTES = 78;
+
+    private static final int MAX_SKIPPED_MARKERS = 100;
+
+    record Position(long partition, long offset) {}
+
+    private static final RpcMethod<List<Position>, List<Long>> TIMES =
+            new RpcMethod<>(
+                    RpcMethod.Numbers.TOPIC_UNREAD_TIMES,
+                    RpcMethod.DEFAULT_TIMEOUT_MS,
+                    RpcMethod.Codec.ofFields(
+                            (out, all) ->
+                                    FieldLists.write(
+                                            out,
+                                            all,
+                                            (_, each) ->
+                                                    out.number(each.partition).number(each.offset)),
+                            in -> FieldLists.read(in, _ -> new Position(in.number(), in.number()))),
+                    RpcMethod.Codec.ofFields(
+                            (out, all) -> FieldLists.write(out, all, FieldWriter::number),
+                            in -> FieldLists.read(in, FieldReader::number)));
+
+    void serve() {
+        leaders.serve(
+                TIMES,
+                (led, positions, done) ->
+                        workers.execute(() -> done.accept(timestamps(led.id(), positions))));
+    }
+
+    /// Returns Unix milliseconds by position. A timestamp that is unknown is missing or negative.
+    CompletableFuture<Map<Position, Long>> find(Set<Position> positions) {
+        Map<Position, Long> found = new ConcurrentHashMap<>();
+        Map<Integer, List<Position>> byRaftGroup = new TreeMap<>();
+        for (Position position : positions) {
+            TopicView topic = topics.get().topicOf(position.partition);
+            if (topic != null) {
+                int group = topic.raftGroups().get(TopicView.indexOf(position.partition));
+                byRaftGroup.computeIfAbsent(group, _ -> new ArrayList<>()).add(position);
+            }
+        }
+        List<CompletableFuture<Void>> calls = new ArrayList<>();
+        byRaftGroup.forEach(
+                (group, all) -> {
+                    for (int from = 0; from < all.size(); from += MAX_POSITIONS_PER_CALL) {
+                        int to = Math.min(all.size(), from + MAX_POSITIONS_PER_CALL);
+                        calls.add(call(group, all.subList(from, to), found));
+                    }
+                });
+        return CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new))
+                .thenApply(_ -> found);
+    }
+
+    private CompletableFuture<Void> call(
+            int group, List<Position> positions, Map<Position, Long> found) {
+        CompletableFuture<Result<List<Long>>> response = new CompletableFuture<>();
+        if (formatLevel.getAsInt() >= FormatLevel.V0_3) {
+            leaders.callIdempotent(group, TIMES, positions, response::complete);
+        } else {
+            // The leader may run release 0.2.0.
+            workers.execute(() -> response.complete(timestamps(group, positions)));
+        }
+        return response.thenAccept(
+                result -> {
+                    List<Long> times = result.orElse(List.of());
+                    for (int i = 0; i < times.size(); i++) {
+                        found.put(positions.get(i), times.get(i));
+                    }
+                });
+    }
+
+    private Result<List<Long>> timestamps(int groupId, List<Position> positions) {
+        PartitionRaftGroup group = partitions.groups().get(groupId);
+        return group == null
+                ? LeaderCalls.notLeader(groupId)
+                : new Result.Applied<>(
+                        positions.stream().map(each -> timestamp(group, each)).toList());
+    }
+
+    /// Skips transaction markers: a consumer that has read everything may commit before the last one.
+    private static long timestamp(PartitionRaftGroup group, Position position) {
+        try {
+            PartitionView view = group.machine().partition(position.partition);
+            if (view == null) {
+                return GroupLag.UNKNOWN;
+            }
+            long offset = Math.max(view.start(), position.offset);
+            for (int skipped = 0; ; skipped++) {
+                List<BatchLocation> batches = view.batches(offset, view.end(), 0);
+                if (batches.isEmpty()) {
+                    return NOTHING_UNREAD;
+                }
+                BatchLocation batch = batches.getFirst();
+                if (skipped == MAX_SKIPPED_MARKERS || !isMarker(group, batch)) {
+                    return batch.maxTimestampMs();
+                }
+                offset = batch.lastOffset() + 1;
+            }
+        } catch (IOException | RuntimeException deletedMeanwhile) {
+            return GroupLag.UNKNOWN;
+        }
+    }
+
+    private static boolean isMarker(PartitionRaftGroup group, BatchLocation batch)
+            throws IOException {
+        return batch.bytes() == MARKER_BYTES
+                && BatchHeader.read(group.group().payloads().read(batch.address(), batch.bytes()))
+                        .isControl();
+    }
+}
