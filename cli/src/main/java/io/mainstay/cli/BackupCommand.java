@@ -58,6 +58,12 @@ public final class BackupCommand extends AdminCommand {
     @Option(names = "--force", description = "Overwrites an existing file.")
     private boolean force;
 
+    @Option(
+            names = "--allow-partial",
+            description =
+                    "Omits the raft groups that have no leader, instead of failing. Their queues and partitions are restored empty.")
+    private boolean allowsPartial;
+
     @Override
     protected int run(AdminClient client) {
         Path chosen = file;
@@ -71,7 +77,8 @@ public final class BackupCommand extends AdminCommand {
             throw new CliException(
                     ExitCode.FAILED, "backup failed: directory " + directory + " does not exist");
         }
-        try (InputStream response = client.stream("/backup")) {
+        try (InputStream response =
+                client.stream(allowsPartial ? "/backup?allow-partial=true" : "/backup")) {
             Path partialFile =
                     Files.createTempFile(
                             directory == null ? Path.of("/") : directory.toAbsolutePath(),

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// The metadata of a backup. Readers ignore unknown fields.
 ///
@@ -17,6 +18,7 @@ import java.util.Map;
 /// @param singleVoter whether the node was the only voter. Earlier releases backed up only such
 ///     nodes, and omit this field
 /// @param warning names the data that the backup lacks; empty if there is none
+/// @param converted the data group that a restore makes of each `single` group of another node
 public record BackupHeader(
         String createdAt,
         String node,
@@ -25,7 +27,10 @@ public record BackupHeader(
         int segmentBytes,
         long bytes,
         boolean singleVoter,
-        String warning) {
+        String warning,
+        Map<Integer, Integer> converted) {
+
+    private static final String CONVERTED = "converted.";
 
     public ByteBuffer encode() {
         Map<String, Object> fields = new LinkedHashMap<>();
@@ -39,6 +44,7 @@ public record BackupHeader(
         if (!warning.isEmpty()) {
             fields.put("warning", warning);
         }
+        converted.forEach((from, to) -> fields.put(CONVERTED + from, to));
         StringBuilder text = new StringBuilder();
         fields.forEach(
                 (name, value) ->
@@ -68,10 +74,24 @@ public record BackupHeader(
                     Integer.parseInt(requireField(fields, "segment-bytes")),
                     Long.parseLong(requireField(fields, "bytes")),
                     !"false".equals(fields.get("alone")),
-                    fields.getOrDefault("warning", ""));
+                    fields.getOrDefault("warning", ""),
+                    readConverted(fields));
         } catch (NumberFormatException e) {
             throw new IOException("Invalid backup header: " + e.getMessage(), e);
         }
+    }
+
+    private static Map<Integer, Integer> readConverted(Map<String, String> fields) {
+        Map<Integer, Integer> converted = new TreeMap<>();
+        fields.forEach(
+                (name, value) -> {
+                    if (name.startsWith(CONVERTED)) {
+                        converted.put(
+                                Integer.valueOf(name.substring(CONVERTED.length())),
+                                Integer.valueOf(value));
+                    }
+                });
+        return converted;
     }
 
     private static String requireField(Map<String, String> fields, String name) throws IOException {

@@ -145,6 +145,7 @@ class ClusterBackupTest {
             assertThat(failed.exitCode()).isNotZero();
             assertThat(failed.err()).contains("Cannot back up raft groups");
             assertThat(directory.resolve("incomplete.backup")).doesNotExist();
+            assertThat(failed.err()).contains("--allow-partial");
         }
         List<String> merge =
                 new ArrayList<>(List.of("cluster", "recover", "--yes", "--data", data("merged")));

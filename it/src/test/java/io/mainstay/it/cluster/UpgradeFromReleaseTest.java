@@ -199,14 +199,14 @@ class UpgradeFromReleaseTest {
     }
 
     @Test
-    void backupsBeforeAndAfterFinalizeNameTheQueuesThatTheyLack() throws Exception {
+    void backupsIncludeOtherNodesSingleReplicaQueuesAfterFinalize() throws Exception {
         try (TestCluster<NodeProcess> cluster = startReleased(3)) {
             awaitThreeDataNodes(cluster);
             new QueueBacklog(cluster.node(1).amqpPort()).close();
             fillSingleReplicaQueue(cluster.node(2), "kept");
-            fillSingleReplicaQueue(cluster.node(3), "omitted");
+            fillSingleReplicaQueue(cluster.node(3), "remote");
             upgrade(cluster, 2);
-            assertBackupRestores(cluster.node(2), "mixed");
+            assertBackupRestores(cluster.node(2), "mixed", false);
 
             upgrade(cluster, 1);
             upgrade(cluster, 3);
@@ -214,7 +214,7 @@ class UpgradeFromReleaseTest {
                     "finalize",
                     Workload.DEADLINE,
                     () -> cluster.tryCli("finalize").exitCode() == 0);
-            assertBackupRestores(cluster.node(2), "finalized");
+            assertBackupRestores(cluster.node(2), "finalized", true);
         }
     }
 
@@ -233,13 +233,15 @@ class UpgradeFromReleaseTest {
                             1,
                             "x-queue-leader-locator",
                             "client-local"));
+            channel.queueBind(name, "amq.direct", name);
             channel.confirmSelect();
             channel.basicPublish("", name, MessageProperties.MINIMAL_PERSISTENT_BASIC, new byte[1]);
             channel.waitForConfirmsOrDie(Workload.DEADLINE.toMillis());
         }
     }
 
-    private void assertBackupRestores(NodeProcess source, String name) throws Exception {
+    private void assertBackupRestores(NodeProcess source, String name, boolean isComplete)
+            throws Exception {
         Path home = directory.resolve(name);
         String file = home + ".backup";
         CliRunner cli = new CliRunner(directory);
@@ -248,12 +250,19 @@ class UpgradeFromReleaseTest {
                         cli.run(Map.of(), "backup", file, "--server", source.httpUrl()),
                         cli.run(Map.of(), "restore", file, "--data", home + "/data"))) {
             assertThat(result.exitCode()).as(result.toString()).isZero();
-            assertThat(result.err()).contains("queue omitted on n3").doesNotContain("kept");
+            assertThat(result.err()).doesNotContain("kept");
+            assertThat(result.err().contains("queue remote on n3")).isEqualTo(!isComplete);
         }
         try (EmbeddedNode copy = EmbeddedNode.start(home);
                 var connection = CrossGroupLoad.connect(copy)) {
             QueueBacklog.consumeAllAt(copy);
             assertThat(connection.createChannel().basicGet("kept", true)).isNotNull();
+            if (isComplete) {
+                var channel = connection.createChannel();
+                channel.basicPublish("amq.direct", "remote", null, new byte[2]);
+                assertThat(channel.basicGet("remote", true).getBody()).hasSize(1);
+                assertThat(channel.basicGet("remote", true).getBody()).hasSize(2);
+            }
         }
     }
 

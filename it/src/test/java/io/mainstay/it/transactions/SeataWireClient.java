@@ -126,7 +126,7 @@ public final class SeataWireClient implements AutoCloseable {
     }
 
     /// Registers an AT branch that locks these rows, and returns whether that succeeded.
-    boolean lockRows(String xid, String rows) throws IOException {
+    public boolean lockRows(String xid, String rows) throws IOException {
         Fields fields =
                 out -> {
                     out.writeUTF(xid);

@@ -5,6 +5,7 @@ import io.mainstay.kernel.cluster.Placement;
 import io.mainstay.kernel.cluster.PlacementMachine;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.engine.GroupStorage;
 import io.mainstay.kernel.group.engine.GroupWiring;
 import io.mainstay.kernel.group.engine.InitialVoters;
@@ -19,10 +20,12 @@ import io.mainstay.kernel.placement.DataGroups;
 import io.mainstay.kernel.placement.DataGroupsMachine;
 import io.mainstay.platform.Platform;
 
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.VotersRecord;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 
 import java.io.IOException;
@@ -130,9 +133,7 @@ public final class ForceNewCluster {
                         Placement.initial(count, Math.max(1, identity.serviceGroups())));
         DataGroupsMachine groups =
                 new DataGroupsMachine(() -> placement.applied().queues().groups());
-        GroupStorage meta =
-                Check.present(storageByGroup.get(GroupKind.META.id(1)), "the storage of meta");
-        DirectoryUpgrade.replayInto(journal, meta, List.of(placement, groups));
+        DirectoryUpgrade.replayInto(journal, meta(), List.of(placement, groups));
         return groups.applied();
     }
 
@@ -165,6 +166,30 @@ public final class ForceNewCluster {
                 .forEach(group -> directory.makeSoleVoter(group, soleVoter));
         journal.flush();
         journal.sync();
+    }
+
+    /// Appends an entry to the log of `meta`, which a later [#run] commits. Durable on return.
+    public static void appendToMeta(Platform platform, Journal journal, Proposal entry)
+            throws IOException {
+        ForceNewCluster directory = new ForceNewCluster(platform, journal);
+        GroupStorage meta = directory.meta();
+        JournalRaftLog log = meta.log();
+        log.truncateToLatestSnapshot();
+        long timeMs = directory.lastEntryTimeMs(meta);
+        int term = log.lastFetchedEpoch();
+        log.appendAsLeader(
+                MemoryRecords.withRecords(
+                        log.endOffset().offset(),
+                        Compression.NONE,
+                        term,
+                        new SimpleRecord(timeMs, null, entry.toEntry(timeMs))),
+                term);
+        journal.flush();
+        journal.sync();
+    }
+
+    private GroupStorage meta() {
+        return Check.present(storageByGroup.get(GroupKind.META.id(1)), "the storage of meta");
     }
 
     private void makeSoleVoter(GroupStorage group, InitialVoters soleVoter) {

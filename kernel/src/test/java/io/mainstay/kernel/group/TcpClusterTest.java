@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.mainstay.kernel.directory.NodeIdentity;
 import io.mainstay.kernel.group.engine.GroupWiring;
 import io.mainstay.kernel.group.engine.InitialVoters;
+import io.mainstay.kernel.group.engine.LogMarker;
 import io.mainstay.kernel.journal.JournalConfig;
 import io.mainstay.kernel.journal.SegmentedJournal;
 import io.mainstay.kernel.peer.TcpPeerLink;
@@ -40,6 +41,7 @@ class TcpClusterTest {
     @TempDir Path directory;
 
     private final List<ClusterNode> members = new ArrayList<>();
+    private int snapshotEntries = 100_000;
 
     private final class ClusterNode implements AutoCloseable {
         final TcpPeerLink link;
@@ -67,7 +69,8 @@ class TcpClusterTest {
             journal = SegmentedJournal.open(new JournalConfig(4 << 20, 0), platform);
             groups =
                     RaftGroups.open(
-                            new RaftGroupsConfig(id, 1, 100_000, Duration.ofHours(1), 16L << 20),
+                            new RaftGroupsConfig(
+                                    id, 1, snapshotEntries, Duration.ofHours(1), 16L << 20),
                             platform,
                             journal,
                             group -> {
@@ -141,6 +144,11 @@ class TcpClusterTest {
     }
 
     private void start(boolean bootstrappedTogether) throws Exception {
+        connect(bootstrappedTogether);
+        members.forEach(member -> member.groups.start());
+    }
+
+    private void connect(boolean bootstrappedTogether) throws Exception {
         Map<Integer, InetSocketAddress> addresses = new HashMap<>();
         for (int id = 1; id <= VOTERS; id++) {
             members.add(new ClusterNode(id, bootstrappedTogether));
@@ -150,7 +158,6 @@ class TcpClusterTest {
             Map<Integer, InetSocketAddress> others = new HashMap<>(addresses);
             others.remove(id);
             members.get(id - 1).link.connect(others);
-            members.get(id - 1).groups.start();
         }
     }
 
@@ -236,5 +243,44 @@ class TcpClusterTest {
         }
         assertThat(members.stream().filter(m -> !m.closed).map(m -> m.machines.get(1).digest()))
                 .hasSize(2);
+    }
+
+    @Test
+    void pausedAppendsResumeByThemselves() throws Exception {
+        start(true);
+        ClusterNode leader = leader();
+        apply(leader, 1);
+        CompletableFuture<LogMarker.Mark> paused = new CompletableFuture<>();
+        LogMarker.pause(leader.groups.group(1), paused::complete);
+        long end = paused.get().endOffset();
+
+        apply(leader, 1);
+        await().atMost(LONG).until(() -> leader.groups.group(1).status().appliedOffset() >= end);
+    }
+
+    @Test
+    void laggingReplicaInstallsNoSnapshotWhileDeferred() throws Exception {
+        snapshotEntries = 100;
+        connect(true);
+        members.get(0).groups.start();
+        members.get(1).groups.start();
+        ClusterNode leader = leader();
+        long applied = apply(leader, 500);
+        await().atMost(LONG)
+                .until(() -> LogMarker.latestSnapshotOffset(leader.groups.group(1)) > 0);
+
+        ClusterNode late = members.get(2);
+        RaftGroup replica = late.groups.group(1);
+        Runnable endDeferral = LogMarker.deferSnapshotInstall(replica);
+        late.groups.start();
+        await().atMost(LONG)
+                .during(Duration.ofSeconds(1))
+                .until(
+                        () ->
+                                role(late) == RaftGroup.Role.FOLLOWER
+                                        && LogMarker.latestSnapshotOffset(replica) == 0);
+
+        endDeferral.run();
+        await().atMost(LONG).until(() -> late.machines.get(1).publishedCount == applied);
     }
 }

@@ -117,7 +117,7 @@ final class BackupFileCopier {
         }
     }
 
-    private static int groupOf(String name) {
+    static int groupOf(String name) {
         Matcher file = GROUP_FILE.matcher(name);
         return file.matches() ? Integer.parseInt(file.group(1)) : NO_GROUP;
     }

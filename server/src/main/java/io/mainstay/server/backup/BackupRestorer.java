@@ -60,6 +60,7 @@ public final class BackupRestorer {
     private final Disk disk;
     private final Content content;
     private final BackupHeader header;
+    private final SingleGroupConversion conversion;
     private final Set<String> directories = new TreeSet<>(Set.of(""));
     private @Nullable SegmentedJournal journal;
     private Disk.@Nullable File file;
@@ -72,6 +73,7 @@ public final class BackupRestorer {
         this.disk = platform.disk();
         this.content = content;
         this.header = header;
+        this.conversion = new SingleGroupConversion(header.converted());
     }
 
     /// Reads a whole backup to verify it, without changing anything.
@@ -218,8 +220,15 @@ public final class BackupRestorer {
 
     /// Drops the other voters of the original cluster, which are not members of the new one.
     private void forceNewCluster() throws IOException {
-        try (SegmentedJournal restored =
-                SegmentedJournal.open(new JournalConfig(header.segmentBytes(), 0), platform)) {
+        if (!header.converted().isEmpty()) {
+            try (SegmentedJournal restored = openJournal()) {
+                ForceNewCluster.appendToMeta(
+                        platform,
+                        restored,
+                        conversion.toMetaEntry(NodeIdentity.read(disk).nodeId()));
+            }
+        }
+        try (SegmentedJournal restored = openJournal()) {
             ForceNewCluster.run(platform, restored, RaftGroupsConfig.DEFAULT.dataGroups());
         }
     }
@@ -251,7 +260,7 @@ public final class BackupRestorer {
     private void writeFileChunk(ByteBuffer payload) throws IOException {
         byte[] encoded = new byte[payload.getShort()];
         payload.get(encoded);
-        String name = new String(encoded, StandardCharsets.UTF_8);
+        String name = conversion.rename(new String(encoded, StandardCharsets.UTF_8));
         long position = payload.getLong();
         if (name.equals(NodeIdentity.FILE)) {
             identity = new byte[payload.remaining()];
@@ -286,7 +295,7 @@ public final class BackupRestorer {
         journal()
                 .append(
                         record.type(),
-                        record.group(),
+                        conversion.rename(record.group()),
                         record.baseOffset(),
                         record.lastOffset(),
                         record.epoch(),
@@ -302,12 +311,16 @@ public final class BackupRestorer {
     private SegmentedJournal journal() throws IOException {
         SegmentedJournal opened = journal;
         if (opened == null) {
-            opened = SegmentedJournal.open(new JournalConfig(header.segmentBytes(), 0), platform);
+            opened = openJournal();
             opened.replay(
                     (type, group, baseOffset, lastOffset, epoch, recordEnd, bytes) ->
                             Check.that(false, "a new journal must be empty"));
             journal = opened;
         }
         return opened;
+    }
+
+    private SegmentedJournal openJournal() throws IOException {
+        return SegmentedJournal.open(new JournalConfig(header.segmentBytes(), 0), platform);
     }
 }

@@ -99,7 +99,8 @@ public final class BackupScheduler implements AutoCloseable {
     /// Starts the periodic check.
     public static BackupScheduler start(
             Plan plan, String node, NodeBackupWriter writer, Clock clock, Threads threads) {
-        BackupScheduler schedule = new BackupScheduler(plan, node, writer::write, clock);
+        BackupScheduler schedule =
+                new BackupScheduler(plan, node, to -> writer.write(to, false), clock);
         schedule.task = threads.every("mainstay-backups", CHECK_INTERVAL, schedule::runIfDue);
         return schedule;
     }

@@ -14,9 +14,11 @@ import io.mainstay.kernel.journal.RecordType;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 
 /// Pinned replicas of this node. Confined to one thread, which it blocks.
 final class LocalBackupSource implements BackupSource {
@@ -25,6 +27,9 @@ final class LocalBackupSource implements BackupSource {
     private final ReplicaExporter exporter;
     private final List<RaftGroup> replicas = new ArrayList<>();
     private final Closeable pin;
+
+    /// Ends the deferral of each replica's snapshot installs, by group.
+    private final Map<Integer, Runnable> deferrals = new HashMap<>();
 
     /// @throws IOException if the node lacks one of the replicas, or is adding or removing any
     LocalBackupSource(RaftGroups groups, ReplicaExporter exporter) throws IOException {
@@ -40,6 +45,7 @@ final class LocalBackupSource implements BackupSource {
             }
             replicas.add(replica);
         }
+        replicas.forEach(each -> deferrals.put(each.id(), LogMarker.deferSnapshotInstall(each)));
     }
 
     @Override
@@ -65,25 +71,37 @@ final class LocalBackupSource implements BackupSource {
         long written = journal.end();
         awaitTrue(
                 "a sync of the journal", () -> journal.synced() >= written || journal.hasFailed());
-        exporter.writeTo(frames);
+        exporter.writeTo(frames, copied -> onFilesCopied(copied, ends));
         for (RaftGroup replica : replicas) {
             Long end = ends.get(replica.id());
             if (end != null) {
-                truncate(replica, end, frames);
+                frames.write(
+                        BackupFrame.Type.RECORD,
+                        BackupRecordHeader.encode(RecordType.TRUNCATE, replica.id(), end, end, 0));
             }
         }
     }
 
-    private static void truncate(RaftGroup replica, long end, BackupFrameSink frames)
-            throws IOException {
-        if (LogMarker.latestSnapshotOffset(replica) > end) {
-            throw new IOException(
-                    "The replica of raft group %s fell behind its leader during the backup, and was replaced by a newer snapshot: retry"
-                            .formatted(replica.name()));
+    private void onFilesCopied(IntPredicate copied, Map<Integer, Long> ends) throws IOException {
+        for (RaftGroup replica : replicas) {
+            if (!copied.test(replica.id())) {
+                continue;
+            }
+            if (LogMarker.latestSnapshotOffset(replica)
+                    > ends.getOrDefault(replica.id(), Long.MAX_VALUE)) {
+                throw new IOException(
+                        "The replica of raft group %s fell behind its leader as the backup began, and was replaced by a newer snapshot: retry"
+                                .formatted(replica.name()));
+            }
+            endDeferral(replica);
         }
-        frames.write(
-                BackupFrame.Type.RECORD,
-                BackupRecordHeader.encode(RecordType.TRUNCATE, replica.id(), end, end, 0));
+    }
+
+    private void endDeferral(RaftGroup replica) {
+        Runnable end = deferrals.remove(replica.id());
+        if (end != null) {
+            end.run();
+        }
     }
 
     private static void awaitTrue(String description, BooleanSupplier condition)
@@ -98,6 +116,7 @@ final class LocalBackupSource implements BackupSource {
 
     @Override
     public void close() throws IOException {
+        replicas.forEach(this::endDeferral);
         pin.close();
     }
 }

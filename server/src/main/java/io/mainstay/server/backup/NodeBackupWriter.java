@@ -101,14 +101,15 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
     }
 
     @Override
-    public void write(OutputStream to, Consumer<@Nullable IOException> onDone) {
+    public void write(
+            OutputStream to, boolean allowsPartial, Consumer<@Nullable IOException> onDone) {
         platform.threads()
                 .start(
                         "mainstay-backup",
                         () -> {
                             IOException failure = null;
                             try {
-                                write(to);
+                                write(to, allowsPartial);
                             } catch (IOException e) {
                                 failure = e;
                             } catch (RuntimeException | Error e) {
@@ -120,7 +121,7 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
     }
 
     /// Writes one backup and returns when it is complete.
-    void write(OutputStream to) throws IOException {
+    void write(OutputStream to, boolean allowsPartial) throws IOException {
         SnapshotLoadPolicy.requireLoaded(groups);
         if (!groupDirectory.isShared() && groups.hosted(GroupKind.DATA).isEmpty()) {
             throw new IOException(
@@ -130,9 +131,11 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
             throw new IOException("a backup of this node is already in progress");
         }
         try {
-            Plan plan = prepareWithRetries();
+            Plan plan =
+                    prepareWithRetries(
+                            new BackupGroupSelector(contents, platform.clock(), allowsPartial));
             BackupFrameWriter frames = new BackupFrameWriter(to);
-            BackupHeader header = header(plan.isAlone);
+            BackupHeader header = header(plan);
             if (!header.warning().isEmpty()) {
                 LOG.warn("{}", header.warning());
             }
@@ -155,13 +158,17 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
     }
 
     /// @param isAlone whether this node was the only one, so that a restore keeps its voters
-    private record Plan(Map<Integer, Long> ends, boolean isAlone) {}
+    private record Plan(
+            Map<Integer, Long> ends,
+            boolean isAlone,
+            String warning,
+            SingleGroupConversion conversion) {}
 
-    private Plan prepareWithRetries() throws IOException {
+    private Plan prepareWithRetries(BackupGroupSelector selector) throws IOException {
         long deadline = platform.clock().nanoTime() + BackupWaits.TIMEOUT.toNanos();
         for (long backoffMs = MIN_BACKOFF_MS; ; backoffMs += MIN_BACKOFF_MS) {
             try {
-                return prepare();
+                return prepare(selector);
             } catch (IOException e) {
                 closeSources();
                 if (closed || platform.clock().nanoTime() - deadline >= 0) {
@@ -178,37 +185,66 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
         return groups.isStandalone() && rpc.transport().others().isEmpty();
     }
 
-    private Plan prepare() throws IOException {
+    private boolean hasLeader(int group) {
+        return groupDirectory.leader(group) >= 0;
+    }
+
+    private Plan prepare(BackupGroupSelector selector) throws IOException {
         boolean isAlone = isAlone();
+        boolean isSpread = !isAlone && groupDirectory.isShared();
         DataGroups intent = dataGroups.view();
         NodeIdentity identity = NodeIdentity.read(platform.disk());
+        List<Integer> omitted =
+                isSpread ? selector.selectOmitted(intent, this::hasLeader) : List.of();
+        List<String> omittedContents = selector.contentsOf(intent, omitted);
+        List<Integer> singles = selector.usedSingleGroups(rpc.transport().others());
+        SingleGroupConversion conversion =
+                SingleGroupConversion.of(
+                        singles.stream().filter(id -> isSpread && hasLeader(id)).toList(),
+                        intent.lastId());
+
         Set<Integer> all = new TreeSet<>(intent.ids());
+        omitted.forEach(all::remove);
+        all.addAll(conversion.newIds().keySet());
         groups.hosted().stream()
                 .filter(group -> isAlone || !group.info().isData())
                 .forEach(group -> all.add(group.id()));
-        pinSources(all, isAlone ? identity : identity.hosting(intent.initialCount(), all));
+        if (!isAlone) {
+            // A pinned replica cannot catch up with a snapshot.
+            BackupWaits.catchUp(
+                    groups.hosted().stream()
+                            .filter(
+                                    group ->
+                                            !isSpread
+                                                    || (all.contains(group.id())
+                                                            && runtime.isServing(group)))
+                            .toList());
+        }
+        List<Integer> restored = all.stream().map(conversion::rename).toList();
+        pinSources(all, isAlone ? identity : identity.hosting(intent.initialCount(), restored));
+
         Map<Integer, Long> ends = Map.of();
         if (isAlone) {
             // A fenced group has no leader, but no other replica either.
             all.removeIf(id -> groups.group(id).status().role() == RaftGroup.Role.FENCED);
             ends = takeCut(all);
-        } else if (groupDirectory.isShared()) {
-            // A snapshot that arrives after the cut would lack the payloads released since.
-            BackupWaits.catchUp(
-                    groups.hosted().stream()
-                            .filter(group -> all.contains(group.id()) && runtime.isServing(group))
-                            .toList());
+        } else if (isSpread) {
             ends = takeCut(all);
             BackupWaits.catchUp(List.of(groups.meta()));
-        } else {
-            BackupWaits.catchUp(groups.hosted());
         }
         if (isAlone != isAlone()
                 || !dataGroups.view().ids().equals(intent.ids())
+                || dataGroups.view().lastId() != intent.lastId()
+                || !selector.contentsOf(intent, omitted).equals(omittedContents)
                 || !NodeIdentity.read(platform.disk()).equals(identity)) {
             throw new IOException("The nodes or data groups of the cluster have just changed");
         }
-        return new Plan(ends, isAlone);
+        List<Integer> omittedSingles = singles.stream().filter(id -> !all.contains(id)).toList();
+        return new Plan(
+                ends,
+                isAlone,
+                selector.describe(intent, omitted, omittedSingles, rpc.transport()::displayName),
+                conversion);
     }
 
     private void pinSources(Set<Integer> all, NodeIdentity restored) throws IOException {
@@ -262,7 +298,7 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
         }
     }
 
-    private BackupHeader header(boolean isAlone) {
+    private BackupHeader header(Plan plan) {
         return new BackupHeader(
                 Instant.ofEpochMilli(platform.clock().wallMs())
                         .truncatedTo(ChronoUnit.SECONDS)
@@ -272,30 +308,9 @@ public final class NodeBackupWriter implements NodeBackup, AutoCloseable {
                 groups.clusterId(),
                 sources.stream().mapToInt(each -> each.size().segmentBytes()).max().orElseThrow(),
                 sources.stream().mapToLong(each -> each.size().bytes()).sum(),
-                isAlone,
-                describeOmittedQueues());
-    }
-
-    /// A restored node can host only its own `single` group.
-    private String describeOmittedQueues() {
-        List<String> omitted =
-                rpc.transport().others().stream()
-                        .sorted()
-                        .flatMap(
-                                other ->
-                                        contents.pinnedTo(other).stream()
-                                                .map(
-                                                        queue ->
-                                                                queue
-                                                                        + " on "
-                                                                        + rpc.transport()
-                                                                                .displayName(
-                                                                                        other)))
-                        .toList();
-        return omitted.isEmpty()
-                ? ""
-                : "The backup lacks the single-replica queues that were declared on other nodes before 0.3.0: %s. Only backups taken at those nodes contain them"
-                        .formatted(GroupContents.abbreviate(omitted));
+                plan.isAlone,
+                plan.warning,
+                plan.conversion.newIds());
     }
 
     @Override

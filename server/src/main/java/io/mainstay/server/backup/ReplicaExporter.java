@@ -14,6 +14,8 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.function.IntToLongFunction;
 
 /// Writes some replicas of a data directory as backup frames: the files that their snapshots need,
 /// then their journal records up to a synced position. The directory must be
@@ -25,22 +27,44 @@ import java.util.Set;
 public record ReplicaExporter(
         Path directory, Journal journal, Set<Integer> groups, @Nullable NodeIdentity identity) {
 
+    /// Is notified when some groups' part of the export is fixed. Later changes of their replicas do not affect it.
+    interface Listener {
+        void onFilesCopied(IntPredicate groups) throws IOException;
+    }
+
     public void writeTo(BackupFrameSink frames) throws IOException {
+        writeTo(frames, _ -> {});
+    }
+
+    void writeTo(BackupFrameSink frames, Listener listener) throws IOException {
         if (identity != null) {
             BackupFileCopier.writeChunk(frames, NodeIdentity.FILE, 0, identity.encode());
         }
-        BackupFileCopier files = new BackupFileCopier(directory, this::includes);
+        // The node cannot serve while these groups lag, so they never defer a snapshot, and go
+        // first.
+        IntPredicate isShared = id -> GroupKind.META.has(id) || GroupKind.SERVICES.has(id);
+        long sharedEnd = copyFiles(isShared, frames, listener);
+        long end = copyFiles(isShared.negate(), frames, listener);
+        try {
+            journal.replay(
+                    end, new RecordCopier(frames, id -> isShared.test(id) ? sharedEnd : end));
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    /// Returns the journal position up to which the groups' records match the copied files.
+    private long copyFiles(IntPredicate selected, BackupFrameSink frames, Listener listener)
+            throws IOException {
+        BackupFileCopier files = new BackupFileCopier(directory, selected.and(this::includes));
         long end;
         do {
             files.copyNewFiles(frames);
             end = journal.synced();
             // The journal may refer to a snapshot that was created meanwhile.
         } while (files.hasNewFiles());
-        try {
-            journal.replay(end, new RecordCopier(frames));
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
-        }
+        listener.onFilesCopied(selected);
+        return end;
     }
 
     private boolean includes(int group) {
@@ -51,8 +75,10 @@ public record ReplicaExporter(
 
     private final class RecordCopier implements Journal.ReplayHandler {
         private final BackupFrameSink frames;
+        private final IntToLongFunction endByGroup;
 
-        RecordCopier(BackupFrameSink frames) {
+        RecordCopier(BackupFrameSink frames, IntToLongFunction endByGroup) {
+            this.endByGroup = endByGroup;
             this.frames = frames;
         }
 
@@ -65,7 +91,9 @@ public record ReplicaExporter(
                 int epoch,
                 long recordEnd,
                 ByteBuffer payload) {
-            if (!includes(group) || (type == RecordType.ELECTION_STATE && identity == null)) {
+            if (!includes(group)
+                    || recordEnd > endByGroup.applyAsLong(group)
+                    || (type == RecordType.ELECTION_STATE && identity == null)) {
                 return;
             }
             try {

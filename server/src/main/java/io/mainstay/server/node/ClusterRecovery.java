@@ -89,7 +89,7 @@ public final class ClusterRecovery {
                         .max()
                         .orElseThrow();
         BackupHeader header =
-                new BackupHeader("", "", "", "", segmentBytes, segmentBytes, false, "");
+                new BackupHeader("", "", "", "", segmentBytes, segmentBytes, false, "", Map.of());
         BackupRestorer.restoreInto(
                 config.dataDir(), header, frames -> export(config, plan, frames), "The recovery");
         ClusterDirectory.detachFromCluster(RealPlatform.at(config.dataDir()).disk());

@@ -15,11 +15,13 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 
 class BackupFuzzTest {
 
     private static final BackupHeader HEADER =
-            new BackupHeader("2026-12-24T18:00:00Z", "n1", "0.3.0", "c", 1 << 20, 1_000, true, "");
+            new BackupHeader(
+                    "2026-12-24T18:00:00Z", "n1", "0.3.0", "c", 1 << 20, 1_000, true, "", Map.of());
 
     @Test
     void frames() throws Exception {

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -56,7 +57,7 @@ class BackupSchedulerTest {
         BackupFrameWriter frames = new BackupFrameWriter(to);
         frames.write(
                 BackupFrame.Type.HEAD,
-                new BackupHeader(now.toString(), "node/1", "0", "c", 1 << 24, 0, true, "")
+                new BackupHeader(now.toString(), "node/1", "0", "c", 1 << 24, 0, true, "", Map.of())
                         .encode());
         if (!truncated) {
             frames.write(BackupFrame.Type.END);

@@ -118,6 +118,7 @@ class BrokenGroupTest {
                             core.services())
                     .write(
                             OutputStream.nullOutputStream(),
+                            false,
                             failure -> {
                                 if (failure == null) {
                                     backup.complete(null);

@@ -68,7 +68,7 @@ class TokensAfterRestoreTest {
                         core.journal(),
                         core.platform(),
                         core.services());
-        IOException failure = call(done -> maker.write(bytes, done));
+        IOException failure = call(done -> maker.write(bytes, false, done));
         assertThat(failure).isNull();
         return bytes.toByteArray();
     }

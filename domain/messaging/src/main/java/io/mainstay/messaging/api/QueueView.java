@@ -28,6 +28,22 @@ public record QueueView(
         String policy,
         String operatorPolicy) {
 
+    public QueueView withGroup(int other) {
+        return new QueueView(
+                id,
+                other,
+                vhost,
+                name,
+                type,
+                durable,
+                autoDelete,
+                owner,
+                arguments,
+                settings,
+                policy,
+                operatorPolicy);
+    }
+
     public boolean isExclusive() {
         return !owner.isEmpty();
     }

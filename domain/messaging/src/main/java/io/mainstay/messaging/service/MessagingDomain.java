@@ -11,6 +11,8 @@ import io.mainstay.kernel.domain.DomainFactory;
 import io.mainstay.kernel.group.FormatLevel;
 import io.mainstay.kernel.group.GroupInfo;
 import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.group.MachineId;
+import io.mainstay.kernel.group.Proposal;
 import io.mainstay.kernel.group.RaftGroups;
 import io.mainstay.kernel.group.StateMachine;
 import io.mainstay.kernel.peer.CallKind;
@@ -22,6 +24,8 @@ import io.mainstay.kernel.runtime.ServiceRuntime;
 import io.mainstay.messaging.api.MessageSpanFactory;
 import io.mainstay.messaging.api.Messaging;
 import io.mainstay.messaging.api.TopicRecordAccess;
+import io.mainstay.messaging.topology.command.TopologyCommand.RenameGroup;
+import io.mainstay.messaging.topology.command.TopologyCommandCodec;
 import io.mainstay.messaging.topology.service.QueuePlacer;
 import io.mainstay.messaging.topology.service.TopologyService;
 import io.mainstay.messaging.topology.state.TopologyMachine;
@@ -92,6 +96,15 @@ public final class MessagingDomain implements Domain {
                 return new MessagingDomain(context);
             }
         };
+    }
+
+    /// Adds a [RenameGroup] command to an entry of `meta`.
+    public static void addGroupRename(Proposal entry, int from, int to) {
+        RenameGroup command = new RenameGroup(from, to);
+        entry.add(
+                MachineId.TOPOLOGY,
+                TopologyCommandCodec.levelOf(command),
+                TopologyCommandCodec.encode(command));
     }
 
     @Override

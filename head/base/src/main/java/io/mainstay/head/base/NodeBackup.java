@@ -12,7 +12,8 @@ public interface NodeBackup {
     /// Writes a point-in-time backup on a dedicated thread.
     ///
     /// @param out may block, and fails if the receiver has gone; this method never closes it
+    /// @param allowsPartial whether to omit data groups that have no leader, instead of failing
     /// @param done receives `null` on success, or an exception with a user-facing message; the
     ///     output is then not a valid backup
-    void write(OutputStream out, Consumer<@Nullable IOException> done);
+    void write(OutputStream out, boolean allowsPartial, Consumer<@Nullable IOException> done);
 }

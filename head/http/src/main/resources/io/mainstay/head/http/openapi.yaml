@@ -117,6 +117,8 @@ paths:
       tags: [node]
       operationId: backup
       summary: Streams a point-in-time backup of the whole node, for `mainstay restore`. It contains password hashes and all messages. Requires the ADMIN role.
+      parameters:
+        - { name: allow-partial, in: query, description: Omits the raft groups that have no leader instead of failing., schema: { type: boolean, default: false } }
       responses:
         "200":
           description: A sequence of checksummed frames. The backup is valid only if it includes the end frame.

@@ -76,7 +76,7 @@ public final class AdminFixture implements AutoCloseable {
     /// The reason why publishers are blocked.
     public volatile String alarm = "";
 
-    public volatile NodeBackup backup = (to, ended) -> ended.accept(null);
+    public volatile NodeBackup backup = (to, _, ended) -> ended.accept(null);
 
     private final Vertx vertx = HttpEventLoops.start(1);
     private final HttpClient client = HttpClient.newHttpClient();
@@ -174,7 +174,8 @@ public final class AdminFixture implements AutoCloseable {
         services.register(BrokerDefinitions.class, definitions);
         services.register(NodeStatus.class, new StubNodeStatus());
         services.register(PublishAlarm.class, new SettableAlarm());
-        services.register(NodeBackup.class, (to, ended) -> backup.write(to, ended));
+        services.register(
+                NodeBackup.class, (to, partial, ended) -> backup.write(to, partial, ended));
         context =
                 new AdminContext(services, platform.clock(), loopback, publicUrl, LoginPolicy.NONE);
         head =

@@ -41,6 +41,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
@@ -99,6 +100,9 @@ public final class LocalGroup implements RaftGroup, ProposalTarget, PayloadOwner
 
     /// See [LogMarker]. Confined to the driver thread.
     long appendsPausedUntil;
+
+    /// See [LogMarker#deferSnapshotInstall].
+    final AtomicInteger installDeferrals = new AtomicInteger();
 
     /// Set if the log has an intact entry in a format that this release cannot apply.
     private volatile @Nullable NewerFormatException newerFormat;

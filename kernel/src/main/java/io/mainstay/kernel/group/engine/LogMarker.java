@@ -5,6 +5,7 @@ import io.mainstay.kernel.group.RaftGroup;
 import org.apache.kafka.server.common.OffsetAndEpoch;
 
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /// Reads the end of a leader's log, and can keep it from growing for a moment. See
@@ -40,6 +41,16 @@ public final class LogMarker {
                                 mark.endOffset - 1,
                                 () -> confirm(group, mark, done, deposed),
                                 _ -> deposed.run()));
+    }
+
+    /// Keeps a data replica that falls behind from fetching its leader's snapshot, which would replace
+    /// its log and its files. It still votes. Any thread.
+    ///
+    /// @return ends the deferral; call it once
+    public static Runnable deferSnapshotInstall(RaftGroup replica) {
+        AtomicInteger deferrals = ((LocalGroup) replica).installDeferrals;
+        deferrals.incrementAndGet();
+        return deferrals::decrementAndGet;
     }
 
     /// Returns the offset of a replica's latest snapshot, below which its log cannot be cut.

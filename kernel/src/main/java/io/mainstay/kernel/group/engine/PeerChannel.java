@@ -281,6 +281,9 @@ final class PeerChannel implements NetworkChannel {
         if (group.info.kind() != GroupKind.DATA) {
             return true;
         }
+        if (group.installDeferrals.get() > 0) {
+            return false;
+        }
         var snapshot = request.topics().get(0).partitions().get(0).snapshotId();
         return snapshotFetcher.prepare(
                 new OffsetAndEpoch(snapshot.endOffset(), snapshot.epoch()), node);

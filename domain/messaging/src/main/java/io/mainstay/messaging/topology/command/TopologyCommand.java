@@ -31,6 +31,10 @@ public sealed interface TopologyCommand {
             int factor, List<Integer> avoidedGroups, TopologyChange.DeclareQueue queue)
             implements TopologyCommand {}
 
+    /// Records that a restore has given a raft group another id. It moves no messages, so it is valid
+    /// only before the node starts.
+    record RenameGroup(int from, int to) implements TopologyCommand {}
+
     /// Records that a node has started, and deletes its exclusive and non-durable queues.
     ///
     /// @param alone whether no other node was reachable; if so, non-durable exchanges, which belong

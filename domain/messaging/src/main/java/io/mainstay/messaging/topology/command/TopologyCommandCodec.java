@@ -30,6 +30,7 @@ import io.mainstay.messaging.topology.command.TopologyCommand.Boot;
 import io.mainstay.messaging.topology.command.TopologyCommand.ConnectionClosed;
 import io.mainstay.messaging.topology.command.TopologyCommand.DeclarePlacedQueue;
 import io.mainstay.messaging.topology.command.TopologyCommand.DeclareSingleReplicaQueue;
+import io.mainstay.messaging.topology.command.TopologyCommand.RenameGroup;
 import io.mainstay.messaging.topology.rules.QueueRules;
 
 import java.nio.ByteBuffer;
@@ -73,6 +74,7 @@ public final class TopologyCommandCodec {
     private static final int BOOT_WITH_PEERS = 24;
     private static final int DECLARE_SINGLE_REPLICA_QUEUE = 25;
     private static final int DECLARE_PLACED_QUEUE = 26;
+    private static final int RENAME_GROUP = 27;
 
     private TopologyCommandCodec() {}
 
@@ -81,7 +83,7 @@ public final class TopologyCommandCodec {
         return switch (command) {
             case Boot(int _, boolean alone) -> alone ? NODE_ID_LEVEL : FormatLevel.AUTHORITIES;
             case DeclareSingleReplicaQueue _ -> FormatLevel.TOOLS;
-            case DeclarePlacedQueue _ -> FormatLevel.V0_3;
+            case DeclarePlacedQueue _, RenameGroup _ -> FormatLevel.V0_3;
             case ConnectionClosed _ -> FormatLevel.FIRST;
             case ApplyChange(int _, PutVhost vhost) ->
                     hasDescriptionOnly(vhost) ? FormatLevel.FIRST : VHOST_PROFILE_LEVEL;
@@ -104,6 +106,7 @@ public final class TopologyCommandCodec {
         switch (command) {
             case Boot(int node, boolean alone) ->
                     out.number(alone ? BOOT_ALONE : BOOT_WITH_PEERS).number(node);
+            case RenameGroup(int from, int to) -> out.number(RENAME_GROUP).number(from).number(to);
             case ConnectionClosed(String owner) -> out.number(CONNECTION_CLOSED).text(owner);
             case DeclarePlacedQueue(int factor, List<Integer> avoided, DeclareQueue queue) -> {
                 out.number(DECLARE_PLACED_QUEUE).number(factor).number(avoided.size());
@@ -248,6 +251,7 @@ public final class TopologyCommandCodec {
                             new DeclareSingleReplicaQueue(
                                     (int) in.number(),
                                     (DeclareQueue) readChange((int) in.number(), in));
+                    case RENAME_GROUP -> new RenameGroup((int) in.number(), (int) in.number());
                     case DECLARE_PLACED_QUEUE -> readPlacedQueue(in);
                     case DECLARE_NODE_LOCAL_QUEUE ->
                             new ApplyChange((int) in.number(), readChange((int) in.number(), in));

@@ -111,6 +111,19 @@ final class QueueChangeHandler {
         return new Done(vhost.add(created), true);
     }
 
+    TopologyOutcome renameGroup(int from, int to) {
+        for (VhostState vhost : state.vhosts.values()) {
+            for (QueueView queue : vhost.queues().values()) {
+                if (queue.group() == from) {
+                    state.queues.remove(queue);
+                    vhost.replace(queue, queue.withGroup(to));
+                    state.changedVhosts.add(vhost.name());
+                }
+            }
+        }
+        return Done.CHANGED;
+    }
+
     TopologyOutcome delete(DeleteQueue request) {
         VhostState vhost = state.vhost(request.vhost());
         QueueView current = vhost == null ? null : vhost.queue(request.name());

@@ -34,6 +34,7 @@ import io.mainstay.messaging.topology.command.TopologyCommand.Boot;
 import io.mainstay.messaging.topology.command.TopologyCommand.ConnectionClosed;
 import io.mainstay.messaging.topology.command.TopologyCommand.DeclarePlacedQueue;
 import io.mainstay.messaging.topology.command.TopologyCommand.DeclareSingleReplicaQueue;
+import io.mainstay.messaging.topology.command.TopologyCommand.RenameGroup;
 import io.mainstay.messaging.topology.command.TopologyCommandCodec;
 import io.mainstay.messaging.topology.view.ImmutableTopologyView;
 import io.mainstay.messaging.topology.view.ImmutableVhostView;
@@ -129,6 +130,7 @@ public final class TopologyMachine implements StateMachine<TopologyCommand, Topo
                     case DeclarePlacedQueue placed ->
                             markChanged(
                                     placed.queue().vhost(), queues.declarePlaced(offset, placed));
+                    case RenameGroup(int from, int to) -> queues.renameGroup(from, to);
                     case Boot(int node, boolean alone) -> vhosts.boot(node, alone);
                     case ConnectionClosed(String owner) -> queues.deleteExclusiveQueues(owner);
                 };

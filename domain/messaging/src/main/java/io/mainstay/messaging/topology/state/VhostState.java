@@ -224,7 +224,7 @@ final class VhostState {
         }
     }
 
-    private void replace(QueueView before, QueueView after) {
+    void replace(QueueView before, QueueView after) {
         queues = queues.with(after.name(), after);
         index.put(after);
         for (BindingView binding : bindingsTo(new BindingDestination(after.name(), false)).keys()) {

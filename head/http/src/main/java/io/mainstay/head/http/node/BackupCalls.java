@@ -5,6 +5,7 @@ import io.mainstay.head.http.router.AdminAuditLog;
 import io.mainstay.head.http.router.AdminPermission;
 import io.mainstay.head.http.router.AdminRequest;
 import io.mainstay.head.http.router.AdminRoute;
+import io.mainstay.head.http.router.BadRequestException;
 import io.mainstay.head.http.router.ResponseType;
 import io.vertx.core.http.HttpMethod;
 
@@ -34,7 +35,7 @@ final class BackupCalls {
                         this::download));
     }
 
-    private void download(AdminRequest request) {
+    private void download(AdminRequest request) throws BadRequestException {
         NodeBackup service = backup;
         if (service == null) {
             request.respondError(503, "backup", "backups are not available on this node", "");
@@ -43,6 +44,7 @@ final class BackupCalls {
         BlockingResponseStream stream = new BlockingResponseStream(request.http().response());
         service.write(
                 stream,
+                request.queryFlag("allow-partial"),
                 request.<@Nullable IOException>onLoop(
                         failure -> {
                             AdminAuditLog.log(

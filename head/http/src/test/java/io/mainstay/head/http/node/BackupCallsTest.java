@@ -19,7 +19,7 @@ class BackupCallsTest {
     private static final int STREAMED_BYTES = 600_000;
 
     private static NodeBackup writing(int bytes, @Nullable IOException failure) {
-        return (to, ended) ->
+        return (to, _, ended) ->
                 Thread.startVirtualThread(
                         () -> {
                             try {

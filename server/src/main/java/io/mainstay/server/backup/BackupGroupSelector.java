@@ -1,0 +1,105 @@
+package io.mainstay.server.backup;
+
+import io.mainstay.kernel.group.GroupKind;
+import io.mainstay.kernel.placement.DataGroups;
+import io.mainstay.platform.Clock;
+import io.mainstay.server.health.GroupContents;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
+
+/// Decides which raft groups without a leader one backup may omit, and names what it then lacks. A
+/// restore creates an omitted data group empty. Confined to the backup's thread.
+final class BackupGroupSelector {
+
+    /// Longer than an election.
+    private static final long LEADER_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final GroupContents contents;
+    private final Clock clock;
+    private final boolean allowsPartial;
+    private final Map<Integer, Long> leaderlessSince = new HashMap<>();
+
+    BackupGroupSelector(GroupContents contents, Clock clock, boolean allowsPartial) {
+        this.contents = contents;
+        this.clock = clock;
+        this.allowsPartial = allowsPartial;
+    }
+
+    /// Returns the data groups that have no leader.
+    ///
+    /// @throws IOException if the backup must wait for one of them
+    List<Integer> selectOmitted(DataGroups intent, IntPredicate hasLeader) throws IOException {
+        List<Integer> leaderless = intent.ids().stream().filter(id -> !hasLeader.test(id)).toList();
+        long now = clock.nanoTime();
+        leaderlessSince.keySet().retainAll(leaderless);
+        List<Integer> awaited = new ArrayList<>();
+        for (int id : leaderless) {
+            long waited = now - leaderlessSince.computeIfAbsent(id, _ -> now);
+            if (!(allowsPartial && waited >= LEADER_WAIT_NANOS)
+                    && !contentsOf(intent, List.of(id)).isEmpty()) {
+                awaited.add(id);
+            }
+        }
+        if (!awaited.isEmpty()) {
+            throw new IOException(
+                    "Cannot back up raft groups %s, which have no leader and store %s. Start their nodes, or omit them with 'mainstay backup --allow-partial'"
+                            .formatted(
+                                    awaited,
+                                    GroupContents.abbreviate(contentsOf(intent, awaited))));
+        }
+        return leaderless;
+    }
+
+    List<String> contentsOf(DataGroups intent, List<Integer> groups) {
+        List<String> names = new ArrayList<>(contents.in(groups));
+        if (groups.stream().anyMatch(id -> id <= intent.initialCount())) {
+            names.addFirst(
+                    "a share of all transactions, row locks, jobs, delayed messages and consumer offsets");
+        }
+        return names;
+    }
+
+    /// Returns the `single` groups of these nodes that have queues.
+    List<Integer> usedSingleGroups(Collection<Integer> nodes) {
+        return nodes.stream()
+                .sorted()
+                .filter(node -> !contents.pinnedTo(node).isEmpty())
+                .map(GroupKind.SINGLE::id)
+                .toList();
+    }
+
+    /// Returns the warning about omitted groups; empty if they store nothing.
+    String describe(
+            DataGroups intent,
+            List<Integer> dataGroups,
+            List<Integer> singleGroups,
+            IntFunction<String> nodeNames) {
+        List<String> sentences = new ArrayList<>();
+        List<String> data = contentsOf(intent, dataGroups);
+        if (!data.isEmpty()) {
+            sentences.add(
+                    "The backup is partial: it lacks raft groups %s, which have no leader and store %s"
+                            .formatted(dataGroups, GroupContents.abbreviate(data)));
+        }
+        List<String> queues = new ArrayList<>();
+        for (int group : singleGroups) {
+            int node = GroupKind.ownerNode(group);
+            contents.pinnedTo(node)
+                    .forEach(queue -> queues.add(queue + " on " + nodeNames.apply(node)));
+        }
+        if (!queues.isEmpty()) {
+            sentences.add(
+                    "The backup lacks single-replica queues from before 0.3.0, because their nodes are down or the upgrade is not finalized: "
+                            + GroupContents.abbreviate(queues));
+        }
+        return String.join(". ", sentences);
+    }
+}
