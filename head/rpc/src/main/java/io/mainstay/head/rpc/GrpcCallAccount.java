@@ -50,7 +50,7 @@ public final class GrpcCallAccount extends ServerStreamTracer {
         }
     }
 
-    /// Keeps the call counted during work that goes on if the client cancels, such as a password
+    /// Keeps the call counted during work that continues if the client cancels, such as a password
     /// check. Returns the idempotent action that ends the hold.
     public synchronized Runnable hold() {
         if (references == 0) {
